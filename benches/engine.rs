@@ -129,11 +129,11 @@ mod long_run {
 
     /// Asks the tree for everything that one screen of the sandbox shows.
     fn query_for_redraw(run: &RunTree) {
-        black_box((run.state(), run.last_step(), run.branch_length()));
+        black_box((run.state(), run.last_step(), run.length_including_undone()));
         black_box(run.quorum_completing_votes().next());
         black_box((run.costs(), run.state().monitor.violations()));
         black_box(run.messages_in_flight().collect::<Vec<_>>());
-        if let Some(slot) = run.history().last_slot() {
+        if let Some(slot) = run.history().last_used_slot() {
             black_box(run.history().chosen_commands_in_slot(slot).collect::<Vec<_>>());
             black_box(run.history().votes_in_slot(slot).collect::<Vec<_>>());
         }

@@ -1,7 +1,7 @@
 //! The engine: PMMC, a simulator that runs it one step at a time, and tools to explore its runs.
 //!
-//! It draws nothing and does no I/O. Start with [`protocol`] to read the algorithm, [`sim`] to run a
-//! cluster, or [`checker`] to search for a counterexample.
+//! It draws nothing and does no I/O. Start with [`protocol`] to read the algorithm, [`sim`] to run
+//! a cluster, or [`checker`] to search for a counterexample.
 
 pub mod checker;
 pub mod narration;

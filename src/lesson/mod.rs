@@ -25,7 +25,7 @@ pub use built_in::{
     pseudocode_with_lesson_links, split_page_suffix,
 };
 pub use frames::{
-    FrameKind, LessonFrame, QuizChoice, frames_after_task, frames_for_page, lesson_frames,
+    FrameKind, LessonFrame, QuizChoice, frames_for_page, frames_for_student_solution, lesson_frames,
 };
 pub use progress::{Help, LessonProgress, OutdatedAttempt};
 pub use recording::Recording;

@@ -5,7 +5,7 @@ use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::run_from_scenario;
 
 use crate::common::binary::{paxoscope, with_stdin};
-use crate::sample;
+use crate::sample_in_debug_build;
 
 /// L0 crashes while its p2a messages are in flight. One is duplicated and one is lost.
 const CRASH: &str = r#"(format: 2, cluster: (leaders: 1), actions: [
@@ -143,7 +143,7 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
 #[test]
 fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
     let directory = tempfile::tempdir().unwrap();
-    for (page, step, texts) in sample([
+    for (page, step, texts) in sample_in_debug_build([
         ("slides/29", "7", &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..]),
         ("costs/4", "3", &["Latency", "6 s: A3 is slow", "12 s: A0 crashes"]),
         ("dueling-leaders/11", "1", &["0 s: timeout 100 ms", "7 s: adaptive back-off"]),

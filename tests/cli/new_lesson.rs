@@ -21,7 +21,7 @@ use tempfile::tempdir;
 use crate::common::binary::{ProcessOutput, paxoscope, with_stdin};
 use crate::common::random_run::Schedule;
 use crate::common::screen::Tui;
-use crate::rounds;
+use crate::scaled_case_count;
 
 fn make_lesson(dir: &Path, run: &str) -> ProcessOutput {
     fs::write(dir.join("run.ron"), run).unwrap();
@@ -215,7 +215,7 @@ fn assert_random_runs_make_valid_lessons(count: u64) {
 
 #[test]
 fn random_runs_make_lessons_that_show_the_same_states() {
-    assert_random_runs_make_valid_lessons(rounds(4));
+    assert_random_runs_make_valid_lessons(scaled_case_count(4));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use itertools::Itertools;
-use paxoscope::tui::app::{Session, described_keys};
+use paxoscope::tui::app::{Session, key_help_rows};
 use tempfile::tempdir;
 
 use crate::common::binary::paxoscope;
@@ -54,7 +54,7 @@ fn colon_examples_can_be_pasted_whether_or_not_the_prompt_is_open() {
     for (line, keys) in documented_lines_starting_with(":").iter().cartesian_product(["", ":"]) {
         let mut tui = Tui::of(Session::default_sandbox());
         tui.enter(keys, line);
-        assert!(!tui.app.was_input_rejected(), "{}", tui.text());
+        assert!(!tui.app.did_last_operation_fail(), "{}", tui.text());
         if line.contains("reach") {
             let verdict = tui.app.notice().unwrap();
             assert!(verdict.starts_with("Yes") || verdict.starts_with("No."), "{verdict}");
@@ -139,7 +139,7 @@ fn documented_keys_match_the_key_bindings() {
     const FILE: &str = "docs/keys.md";
     let page = read(FILE);
     let mut expected = page.split_inclusive("-->\n").next().unwrap().to_owned();
-    for (group, entries) in &described_keys().chunk_by(|(_, binding)| binding.group) {
+    for (group, entries) in &key_help_rows().chunk_by(|(_, binding)| binding.group) {
         expected += &format!("\n## {group}\n\n| Keys | Action |\n|---|---|\n");
         for (keys, binding) in entries {
             expected += &format!("| `{keys}` | {} |\n", binding.help);

@@ -214,9 +214,9 @@ impl Schedule {
 
     /// Switches to another correct variant of the protocol.
     fn random_option_change(&mut self, world: &World) -> Option<Action> {
-        let values = ProtocolOption::selectable().flat_map(ProtocolOption::values);
+        let values = ProtocolOption::selectable_during_run().flat_map(ProtocolOption::values);
         let windows = (1..=5).map(OptionChange::Window);
-        let changes = values.map(OptionChange::Select).chain(windows);
+        let changes = values.map(OptionChange::SetValue).chain(windows);
         self.pick_enabled(world, changes.map(Action::SetOption))
     }
 

@@ -10,14 +10,14 @@ use proptest::sample::select;
 use proptest::test_runner::RngSeed;
 use strum::VariantArray;
 
-use crate::rounds;
+use crate::scaled_case_count;
 
-/// Returns the settings for a test with `count` cases, scaled like [`rounds`].
+/// Returns the settings for a test with `count` cases, scaled like [`scaled_case_count`].
 ///
 /// The seed is fixed so that failures are reproducible. Set `PROPTEST_RNG_SEED` to try other cases.
 pub(crate) fn cases(count: usize) -> ProptestConfig {
     ProptestConfig {
-        cases: rounds(count) as u32,
+        cases: scaled_case_count(count) as u32,
         rng_seed: RngSeed::Fixed(0),
         failure_persistence: None,
         ..ProptestConfig::default()

@@ -9,7 +9,7 @@ use paxoscope::lesson::{LessonFrame, built_in_lessons, frames_for_page, lesson_f
 
 use crate::common::screen::lesson;
 use crate::engine::checker::stateright_model::parse_budget;
-use crate::rounds;
+use crate::scaled_case_count;
 
 /// An outcome that an FAQ entry says can no longer happen after its example run.
 struct ImpossibleOutcome {
@@ -52,7 +52,7 @@ fn outcomes_described_as_impossible_are_not_reached() {
         let start = last_frame.expect(title).run.state();
         let query = Query {
             budget: parse_budget(budget),
-            max_states: Some(rounds(10_000) as usize),
+            max_states: Some(scaled_case_count(10_000) as usize),
             goal: Goal::Predicate(parse_ron("", goal).unwrap()),
         };
         let result = BreadthFirstSearch::new(start, query).run_to_completion();

@@ -17,7 +17,7 @@ fn assert_changes_outcome(id: &str, title: &str, option_change: &str, outcome: &
     changed_lesson.pages.truncate(index.expect("no page has this title") + 1);
     for page in &mut changed_lesson.pages {
         // Skip the slow simulations on a virtual clock. They have their own options anyway.
-        page.timed = None;
+        page.timed_simulation = None;
     }
     let action = ron::from_str(&format!(r#""option {option_change}""#)).unwrap();
     changed_lesson.pages.last_mut().unwrap().setup.push(action);

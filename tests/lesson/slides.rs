@@ -36,7 +36,7 @@ fn costs_slide_quotes_the_message_counts_of_its_run() {
     let election = costs.elections.values().next().unwrap();
     for phrase in [
         format!("A command takes {} messages", command.messages),
-        format!("{} message delays", command.message_delays.unwrap()),
+        format!("{} message delays", command.message_delays_to_complete.unwrap()),
         format!("An election takes {} more messages", election.messages),
     ] {
         assert_costs_slide_says(&frames, &phrase);

@@ -192,7 +192,7 @@ pub(super) fn lessons_to_page_through() -> impl Iterator<Item = Arc<Lesson>> {
         let mut lesson = Lesson::clone(lesson);
         if STRIDE > 1 {
             for page in &mut lesson.pages {
-                page.timed = None;
+                page.timed_simulation = None;
             }
         }
         Arc::new(lesson)

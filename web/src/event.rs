@@ -23,7 +23,7 @@ pub enum Event {
     Click(usize),
     /// The text field now holds this text.
     #[serde(rename = "input")]
-    Input(String),
+    TextFieldChanged(String),
     /// The user pasted this text outside the text field.
     Paste(String),
     /// The user reached this history entry by a link within the page, or by Back or Forward.
@@ -41,10 +41,10 @@ pub enum Event {
     Share,
     /// The tab is being hidden, and may be closed without further warning.
     #[serde(rename = "hide")]
-    Hide,
+    TabHidden,
     /// Another tab has written an entry of local storage.
     #[serde(rename = "stored")]
-    Stored {
+    StoredByOtherTab {
         /// The key of the entry.
         key: String,
         /// Its new contents, or an empty string if it was removed.

@@ -96,16 +96,16 @@ pub(crate) fn section_to_blocks(
                 y += 1;
                 continue;
             }
-            [] => (row_to_block(rows[y], section.has_columns), 1),
+            [] => (row_to_block(rows[y], section.has_aligned_columns), 1),
             [(area, target)] => {
                 let button_rows = &rows[y..rows.len().min(area.bottom().into())];
                 let target_index = register_click_target(target.clone(), targets);
-                (button(button_rows, section.has_columns, target_index), button_rows.len())
+                (button(button_rows, section.has_aligned_columns, target_index), button_rows.len())
             }
             _ => (button_group(rows[y], &row_targets, targets), 1),
         };
         if std::mem::take(&mut needs_gap) {
-            blocks.push(row_to_block(&[], section.has_columns));
+            blocks.push(row_to_block(&[], section.has_aligned_columns));
         }
         blocks.push(block);
         y += height;
@@ -114,8 +114,8 @@ pub(crate) fn section_to_blocks(
 }
 
 /// Returns `row` as a row of a table, a heading, or a paragraph that the browser wraps.
-fn row_to_block(row: &[Cell], has_columns: bool) -> String {
-    if has_columns {
+fn row_to_block(row: &[Cell], has_aligned_columns: bool) -> String {
+    if has_aligned_columns {
         return format!(r#"<div class="columns">{}</div>"#, cells_to_spans(row));
     }
     let is_rule = |cell: &Cell| cell.symbol() == HORIZONTAL_RULE;
@@ -149,11 +149,11 @@ fn with_browser_spaces(cells: &[Cell]) -> Vec<Cell> {
     cells
 }
 
-fn button(rows: &[&[Cell]], has_columns: bool, target_index: usize) -> String {
+fn button(rows: &[&[Cell]], has_aligned_columns: bool, target_index: usize) -> String {
     let mut cells = rows.iter().copied().flatten();
     let is_selected = cells.any(|cell| cell.modifier.contains(Modifier::REVERSED));
     let class = if is_selected { "selected" } else { "" };
-    let label: String = rows.iter().map(|row| row_to_block(row, has_columns)).collect();
+    let label: String = rows.iter().map(|row| row_to_block(row, has_aligned_columns)).collect();
     format!(r#"<button class="{class}" data-target="{target_index}">{label}</button>"#)
 }
 

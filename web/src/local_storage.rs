@@ -44,7 +44,7 @@ fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
     let SaveFileKey::Run(name) = parse_storage_key(key)? else {
         return parse_entry(key, text);
     };
-    let head = Scenario::parse_head(&name, text).ok()?;
+    let head = Scenario::parse_summary_fields(&name, text).ok()?;
     Some(SaveData::Run(name, head))
 }
 
@@ -60,12 +60,12 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     // The library treats the progress that it gets last as the newest, so `latest` is repeated.
     for (key, text) in stored.iter().chain(latest) {
         if let Some(data) = parse_for_listing(key, text) {
-            library.record_save(&data);
+            library.update_from_saved_data(&data);
         }
     }
     for (id, text) in entries_under_prefix(stored, LESSON_PREFIX) {
         if let Ok(lesson) = Lesson::parse(id, text) {
-            library.add_custom_lesson(lesson);
+            library.add_or_replace_lesson_by_id(lesson);
         }
     }
     library

@@ -97,10 +97,10 @@ pub(crate) fn render(
         // Tell the app how far its panel is scrolled. The full layout did that when it drew the
         // grid.
         if let (Layout::Compact { .. }, Some(scroll)) = (layout, section.panel_scroll) {
-            app.set_panel_fit(paxoscope::tui::app::PanelFit::default(), scroll);
+            app.set_panel_fit_and_scroll(paxoscope::tui::app::PanelFit::default(), scroll);
         }
     }
-    let messages = phone::render_targets(app)
+    let messages = phone::render_tap_targets(app)
         .map(|section| html::section_to_blocks(&section, &mut targets))
         .unwrap_or_default();
     let areas = areas.into_iter().map(|(area, target)| ClickArea {

@@ -107,7 +107,7 @@ impl Tab {
         if self.app.session().is_none() {
             self.last_opened_run = None;
         }
-        let has_opened_file = is_open_file_event && !self.app.was_input_rejected();
+        let has_opened_file = is_open_file_event && !self.app.did_last_operation_fail();
         let history =
             if has_opened_file || is_key_or_click && self.link_to_open_work() != previous_link {
                 Some(self.push_history_entry())
@@ -226,22 +226,22 @@ impl Tab {
             }
             Event::Navigate(entry) => return self.navigate(entry),
             Event::OpenFile { name, text } => return Ok(self.open_file(&name, &text)),
-            Event::Hide => return Ok(self.app.take_final_save_effects()),
+            Event::TabHidden => return Ok(self.app.take_final_save_effects()),
             Event::Tick => {}
             Event::Resize(layout) => self.resize(layout),
-            Event::Input(text) => self.app.set_input_text(&text),
+            Event::TextFieldChanged(text) => self.app.set_input_text(&text),
             Event::Paste(text) => return Ok(self.app.paste(&text)),
             Event::Home => self.go_home(),
             Event::Share => self.share()?,
-            Event::Stored { key, text } if text.is_empty() => {
+            Event::StoredByOtherTab { key, text } if text.is_empty() => {
                 if let Some(SaveFileKey::Run(name)) = local_storage::parse_storage_key(&key) {
                     self.storage.delete_run(&name);
                     self.app.forget_run(&name);
                 }
             }
-            Event::Stored { key, text } => {
+            Event::StoredByOtherTab { key, text } => {
                 if let Some(data) = self.storage.record_external_write(key, text) {
-                    self.app.adopt_save(&data);
+                    self.app.receive_other_windows_data(&data);
                 }
             }
             Event::SaveError(error) => self.app.set_save_error(error),
@@ -268,10 +268,10 @@ impl Tab {
                 }
                 Effect::DeleteSavedRun(name) => {
                     self.response.writes.extend(self.storage.delete_run(&name));
-                    self.app.confirm_run_deleted(&name);
+                    self.app.on_run_deleted(&name);
                 }
                 Effect::WriteFile { path: name, contents: text, .. } => {
-                    let effects = self.app.name_run_after(&name);
+                    let effects = self.app.set_run_title_from_path(&name);
                     self.perform(effects);
                     let notice = format!("Downloaded {name}. \"Open a file\" opens it again.");
                     self.app.notify(notice);
@@ -337,9 +337,9 @@ impl Tab {
 
     /// Opens the run `name`, or a copy if another tab saved it. Returns `None` for an unknown name.
     fn open_saved_run(&mut self, name: &str) -> Option<Vec<Effect>> {
-        let (text, is_ours) = self.storage.saved_run(name)?;
+        let (text, has_exclusive_access) = self.storage.saved_run(name)?;
         self.last_opened_run = Some(SaveFileKey::Run(name.to_owned()));
-        Some(self.app.open_saved_run(name, text, is_ours))
+        Some(self.app.open_saved_run(name, text, has_exclusive_access))
     }
 
     fn go_home(&mut self) {
@@ -384,7 +384,7 @@ impl Tab {
     /// A file with an error changes nothing.
     fn open_file(&mut self, name: &str, text: &str) -> Vec<Effect> {
         let effects = self.app.open_file_contents(name, text);
-        if self.app.was_input_rejected() {
+        if self.app.did_last_operation_fail() {
             return effects;
         }
         self.last_opened_run = None;

@@ -286,7 +286,7 @@ fn tab_continues_from_the_progress_that_another_tab_has_saved() {
     let attempts = |text: &str| LessonProgress::parse(key, text).unwrap().attempts;
     let text = browser.stored(key);
     assert_eq!(attempts(&text).len(), 1);
-    idle.send(Event::Stored { key: key.to_owned(), text: text.clone() });
+    idle.send(Event::StoredByOtherTab { key: key.to_owned(), text: text.clone() });
     idle.press("> >");
     assert_ne!(browser.stored(key), text);
     assert_eq!(attempts(&browser.stored(key)), attempts(&text));
@@ -394,7 +394,7 @@ fn phone_delivers_a_message_and_steps_back() {
 fn phone_types_an_action_on_the_command_line() {
     let mut phone = Browser::default().open("#sandbox").on_phone();
     phone.press(":");
-    phone.send(Event::Input("crash A1".to_owned()));
+    phone.send(Event::TextFieldChanged("crash A1".to_owned()));
     assert_eq!(phone.response.screen.input.as_deref(), Some("crash A1"));
     phone.tap("run");
     assert_eq!(phone.response.screen.input, None);

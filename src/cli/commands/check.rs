@@ -68,8 +68,8 @@ fn check_ids_are_unique(files: &[PathBuf]) -> bool {
     };
     let lessons = files.iter().filter_map(|path| read_unseen_lesson(path));
     let ids: BTreeSet<_> =
-        lessons.map(|lesson| library.add_lesson_file(lesson).id.clone()).collect();
-    let errors: Vec<_> = library.id_clashes().collect();
+        lessons.map(|lesson| library.add_or_replace_lesson_by_file(lesson).id.clone()).collect();
+    let errors: Vec<_> = library.duplicate_id_warnings().collect();
     for error in &errors {
         print_error(error);
     }
@@ -81,9 +81,9 @@ fn check_ids_are_unique(files: &[PathBuf]) -> bool {
     let sibling_files = dirs.into_iter().flat_map(storage::ron_files_in);
     let other_files = sibling_files.chain(storage::user_lesson_files());
     for lesson in other_files.filter_map(|path| read_unseen_lesson(&path)) {
-        library.add_lesson_file(lesson);
+        library.add_or_replace_lesson_by_file(lesson);
     }
-    for clash in ids.iter().filter_map(|id| library.id_clash(id)) {
+    for clash in ids.iter().filter_map(|id| library.duplicate_id_warning(id)) {
         file_io::print_to_stderr(&format!("warning: {clash}"));
     }
     true
@@ -144,7 +144,7 @@ pub(super) fn check_lesson_fits_screen(lesson: Lesson) -> Result<(), FileError> 
                         "{text_name} doesn't fit in {columns}x{rows}: shorten it or split the page"
                     )
                 }
-                Some(Overflow::Panel) => format!(
+                Some(Overflow::CodeOrLogPanel) => format!(
                     "the panels don't fit in {columns}x{rows} with the boxes and {text_name}: \
                      list fewer processes or fields in `shows`, or shorten the text"
                 ),
@@ -176,9 +176,10 @@ fn keys_that_reveal_text(frame: &LessonFrame) -> Vec<(char, String)> {
         FrameKind::Task(task) => (1..=task.hints.len())
             .map(|number| ('H', format!("the text with hint {number}")))
             .collect(),
-        FrameKind::Read | FrameKind::Answer(_) | FrameKind::TaskSolved | FrameKind::Result => {
-            Vec::new()
-        }
+        FrameKind::Read
+        | FrameKind::Answer(_)
+        | FrameKind::TaskSolved
+        | FrameKind::StudentResult => Vec::new(),
     }
 }
 

@@ -24,7 +24,7 @@ pub(crate) fn file_formats_help() -> String {
         (heading, invariant.meaning())
     });
     // The fields that a process must keep in stable storage for Paxos to be correct.
-    let stable_fields = StableField::REQUIRED.map(|field| format!("    {field}"));
+    let stable_fields = StableField::MUST_SURVIVE_CRASH.map(|field| format!("    {field}"));
     TEMPLATE
         .replace("{messages}", &format_two_columns(messages))
         .replace("{options}", &format_two_columns(option_rows()))
@@ -39,7 +39,7 @@ fn option_rows() -> impl Iterator<Item = (String, String)> {
     let mut rows = Vec::new();
     for option in ProtocolOption::ALL {
         let mut help = option.help();
-        if option.is_fixed {
+        if option.is_fixed_during_run {
             help += " It cannot change during a run.";
         }
         rows.push((option.name.to_owned(), help));

@@ -86,7 +86,7 @@ impl EffectRunner {
                 self.perform_saves_now(app, save_effects);
             }
             Effect::DeleteSavedRun(file_stem) => match self.storage.delete_run(&file_stem) {
-                Ok(()) => app.confirm_run_deleted(&file_stem),
+                Ok(()) => app.on_run_deleted(&file_stem),
                 Err(error) => app.notify(describe_failure("delete this run", &error)),
             },
             Effect::WriteFile { path, contents, may_replace } => {
@@ -138,11 +138,11 @@ fn save_run_as(app: &mut App, name: &str, text: String, may_replace: bool) -> Ve
     let mut effects = Vec::new();
     let notice = match thread.and_then(|_| file_io::wait_for_disk(&reply, DISK_TIMEOUT)) {
         Ok(RunFileOutcome::Written) => {
-            effects = app.name_run_after(name);
+            effects = app.set_run_title_from_path(name);
             format!("Saved this run to {shown_path}.")
         }
         Ok(RunFileOutcome::NeedsConfirmation) => {
-            app.ask_to_replace(name);
+            app.ask_to_replace_file(name);
             format!("{shown_path} already exists.")
         }
         Ok(RunFileOutcome::NotReplaceable(reason)) => {
@@ -281,14 +281,14 @@ fn list_lessons() -> Result<ExitCode, CliError> {
         }
         list += &format!("  {:<id_width$} {status:<13} {}\n", lesson.id, lesson.title);
         if let Some(progress) = library.lesson_progress(lesson)
-            && progress.is_finished
+            && progress.has_reached_end
             && lesson.exercises().next().is_some()
         {
             results += &format!("\n{}", progress.result_report(lesson));
         }
     }
     file_io::print(&(list + &results))?;
-    for clash in library.id_clashes() {
+    for clash in library.duplicate_id_warnings() {
         file_io::print_to_stderr(&format!("warning: {clash}"));
     }
     Ok(ExitCode::SUCCESS)

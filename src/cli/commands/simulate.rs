@@ -244,7 +244,7 @@ fn play_timetable(
         };
         // Take the steps that are due before this line one at a time, to report progress.
         while line.time <= MAX_TIMETABLE_TIME
-            && let Some(time) = run.step_before(line.time).map_err(to_field_error)?
+            && let Some(time) = run.take_step_due_before(line.time).map_err(to_field_error)?
         {
             steps += 1;
             let milliseconds = time.as_millis() as u64;

@@ -28,7 +28,7 @@ pub struct UnsupportedReconfiguration;
 ///
 /// Fails if a reconfiguration has been requested.
 pub fn export_log(run: &RunTree) -> Result<String, UnsupportedReconfiguration> {
-    if run.world().context().has_reconfiguration() {
+    if run.world().context().has_reconfiguration_request() {
         return Err(UnsupportedReconfiguration);
     }
     let steps = run.steps_to_node(run.current_node_id());
@@ -44,7 +44,7 @@ fn to_log_cluster(world: &World) -> LogCluster {
         world.current_acceptors().iter().map(|id| id.to_string()).collect();
     let quorum = |phase| {
         let quorum = world.current_quorum(phase);
-        (!quorum.is_majority()).then_some(quorum.size())
+        (!quorum.needs_bare_majority()).then_some(quorum.size())
     };
     LogCluster {
         acceptors,

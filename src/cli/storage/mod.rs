@@ -67,7 +67,7 @@ impl Storage {
         let mut worker = Worker::new(data_dir);
         worker.remove_stale_temp_and_lock_files();
         for run in worker.read_changed_runs() {
-            app.adopt_save(&run);
+            app.receive_other_windows_data(&run);
         }
         for progress in app.workspace().library().all_progress() {
             let baseline = SaveData::LessonProgress(progress.clone());
@@ -132,12 +132,13 @@ impl Storage {
             // An error on screen, such as a full disk, is not replaced by "not responding".
             let has_timed_out = app.save_error().is_none() && is_report_overdue(awaited.asked_at);
             self.awaited_report = Some(awaited);
-            return has_timed_out && app.show_save_error(Some(disk_timeout_error().to_string()));
+            return has_timed_out
+                && app.announce_if_save_error_changed(Some(disk_timeout_error().to_string()));
         };
         let mut needs_redraw =
             self.pass_external_changes_to_app(app, &report, &awaited.saved_since);
         needs_redraw |= self.reload_lesson_if_changed(app, &report);
-        let has_error_changed = app.show_save_error(report.error);
+        let has_error_changed = app.announce_if_save_error_changed(report.error);
         needs_redraw |= has_error_changed;
         if let Some(notice) = report.notice {
             app.notify(notice);
@@ -158,7 +159,7 @@ impl Storage {
             if saved_since.contains(&data.file_key()) {
                 continue;
             }
-            app.adopt_save(data);
+            app.receive_other_windows_data(data);
             if let SaveData::LessonProgress(_) = data {
                 let baseline = data.clone();
                 self.submit_job(|worker| worker.set_baseline(baseline));
@@ -177,7 +178,7 @@ impl Storage {
         let Some((file, stamp)) = &report.lesson_path_and_stamp else {
             return false;
         };
-        if app.workspace().open_lesson_file() != Some(file) {
+        if app.workspace().file_of_open_custom_lesson() != Some(file) {
             return false;
         }
         if self.lesson_stamps.insert(file.clone(), *stamp) == Some(*stamp) {
@@ -199,7 +200,7 @@ impl Storage {
             }
         };
         let effects = app.open_saved_run(stem, &text, lock_result.is_ok());
-        let has_opened = !app.was_input_rejected();
+        let has_opened = !app.did_last_operation_fail();
         if let Err(TryLockError::WouldBlock) = lock_result
             && has_opened
         {

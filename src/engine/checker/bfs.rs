@@ -251,11 +251,11 @@ impl BreadthFirstSearch {
             acceptors,
             network,
             partition,
-            requests_issued,
+            next_workload_index,
             ..
         } = &node.state.world;
         let processes = (clients, replicas, leaders, acceptors);
-        let environment = (network, partition, requests_issued);
+        let environment = (network, partition, next_workload_index);
         let history = node.state.history.state_dedup_key(self.goal_counts_messages);
         FixedState::default().hash_one((processes, environment, history, node.budget))
     }

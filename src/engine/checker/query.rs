@@ -39,7 +39,7 @@ impl Goal {
     /// Every replica must have performed the command and cached its result, and no proposal of it
     /// for that slot may be left. A [`BallotSearch`](super::BallotSearch) would overlook this,
     /// because it hands commands directly to the leaders.
-    pub fn performed_command(&self, start: &State) -> Option<CommandId> {
+    pub fn command_never_proposed_again(&self, start: &State) -> Option<CommandId> {
         let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(name))) = *self
         else {
             return None;
@@ -62,7 +62,7 @@ impl Goal {
     /// reach a leader. A [`BallotSearch`](super::BallotSearch) would overlook this too.
     pub(super) fn needs_undeliverable_proposal(&self, start: &State) -> bool {
         let world = &start.world;
-        if world.cluster().leaders().any(|leader| world.hears_a_replica(leader)) {
+        if world.cluster().leaders().any(|leader| world.can_get_proposals(leader)) {
             return false;
         }
         match self {

@@ -63,8 +63,10 @@ impl ReachQuestion {
     /// Asks whether `world` can reach `votes`. Commands that `world` doesn't know are created.
     pub fn new(votes: &AskedVotes, world: &World) -> Self {
         match votes {
-            AskedVotes::Whole(votes) => Self::with_whole_number_ballots(votes, world),
-            AskedVotes::Dotted(votes) => Self::with_dotted_ballots(votes, world),
+            AskedVotes::WithWholeNumberBallots(votes) => {
+                Self::with_whole_number_ballots(votes, world)
+            }
+            AskedVotes::WithDottedBallots(votes) => Self::with_dotted_ballots(votes, world),
         }
     }
 
@@ -86,7 +88,7 @@ impl ReachQuestion {
     /// Returns a question about a fresh start with the acceptors, quorums and bugs of `world`.
     fn with_whole_number_ballots(votes: &LastVotes<u32>, world: &World) -> Self {
         let start = State::new(&fresh_setup(world, 1));
-        let is_correct_paxos = start.is_ok_and(|start| BallotSearch::can_rule_out(&start));
+        let is_correct_paxos = start.is_ok_and(|start| BallotSearch::can_be_exhaustive(&start));
         // With a bug, one leader is not enough: many bugs show only when leaders compete, and the
         // search no longer restarts a leader to let it act like another.
         let leaders = if is_correct_paxos { 1 } else { competing_leader_count(votes) };

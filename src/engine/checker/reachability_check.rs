@@ -3,7 +3,9 @@
 
 use itertools::Itertools;
 
-use crate::engine::protocol::{AcceptorSet, CommandId, Configuration, LeaderId, Phase, Quorum};
+use crate::engine::protocol::{
+    AcceptorSet, CommandId, Configuration, LeaderId, Phase, QuorumTally,
+};
 use crate::engine::sim::{Action, ActionKind, Machine, State, next_client_request};
 
 use super::ballot_search::BallotSearch;
@@ -29,9 +31,9 @@ pub enum Verdict {
     /// No run reaches the goal, even if every [`Outage`] ends. There may be a short reason.
     No(Option<Reason>),
     /// No run reaches the goal as long as all these outages last.
-    NotWhile(Vec<Outage>),
+    NoDuringOutages(Vec<Outage>),
     /// Inconclusive: the search found a run, but no replica can send this leader its proposal.
-    NeedsReplica(LeaderId),
+    InconclusiveWithoutReplica(LeaderId),
     /// The search saw this many states, but not all.
     Inconclusive(usize),
 }
@@ -90,7 +92,7 @@ impl ReachabilityCheck {
             return Some(Verdict::Inconclusive(self.state_count()));
         };
         let unreachable_leader = leader_without_replica(&self.start, &actions);
-        Some(unreachable_leader.map_or(Verdict::Yes(actions), Verdict::NeedsReplica))
+        Some(unreachable_leader.map_or(Verdict::Yes(actions), Verdict::InconclusiveWithoutReplica))
     }
 
     /// Returns the number of states that the current search has seen, or 0 if none is running.
@@ -137,7 +139,7 @@ fn first_stage(start: &State, goal: &Goal) -> Stage {
 /// Returns `true` if it takes no search to see that the outages rule `goal` out.
 fn is_blocked_by_outages(start: &State, goal: &Goal) -> bool {
     goal.needs_undeliverable_proposal(start)
-        || (BallotSearch::can_rule_out(start) && goal.needs_undeliverable_p2a(start))
+        || (BallotSearch::can_be_exhaustive(start) && goal.needs_undeliverable_p2a(start))
 }
 
 fn directly_built_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
@@ -166,7 +168,7 @@ fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId>
         let Action::Propose(proposal) = action else {
             return None;
         };
-        Some(proposal.leader).filter(|&leader| !start.world.hears_a_replica(leader))
+        Some(proposal.leader).filter(|&leader| !start.world.can_get_proposals(leader))
     })
 }
 
@@ -242,7 +244,7 @@ impl OutageDiagnosis {
         if self.blocking_outages.is_empty() {
             return Verdict::No(None);
         }
-        Verdict::NotWhile(self.blocking_outages.iter().rev().copied().collect())
+        Verdict::NoDuringOutages(self.blocking_outages.iter().rev().copied().collect())
     }
 }
 
@@ -260,7 +262,7 @@ fn after_repair(state: &State, outage: Outage) -> State {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NextProposal {
     /// The acceptors from which the leader is assumed to get its quorum.
-    pub quorum: Quorum,
+    pub quorum: QuorumTally,
     /// In order of priority: if the leader hears from any of these acceptors, it must propose this
     /// command.
     pub cases: Vec<(AcceptorSet, CommandId)>,
@@ -283,7 +285,7 @@ impl NextProposal {
         let applies = named_acceptors.count() >= phase1_quorum.size()
             && named_acceptors.iter().all(|acceptor| world.is_up(acceptor.into()))
             && world.partition().is_none()
-            && BallotSearch::can_rule_out(start);
+            && BallotSearch::can_be_exhaustive(start);
         if !applies {
             return None;
         }
@@ -298,15 +300,15 @@ impl NextProposal {
                 otherwise: Some(chosen.command),
             });
         }
-        let quorum = Quorum::new(named_acceptors, phase1_quorum.size());
+        let quorum = QuorumTally::new(named_acceptors, phase1_quorum.size());
         let votes = wanted.votes(slot);
         // A quorum can leave out `f` acceptors, so its highest vote is among the top `f + 1`.
-        let highest = votes.iter().rev().take(quorum.spare() + 1);
+        let highest = votes.iter().rev().take(quorum.spare_member_count() + 1);
         let mut cases = Vec::new();
         for (command, votes) in &highest.chunk_by(|(pvalue, _)| pvalue.command) {
             cases.push((votes.map(|&(_, acceptor)| acceptor).collect(), command));
         }
-        let every_quorum_has_a_voter = votes.len() > quorum.spare();
+        let every_quorum_has_a_voter = votes.len() > quorum.spare_member_count();
         let otherwise = cases.pop_if(|_| every_quorum_has_a_voter).map(|(_, command)| command);
         Some(Self { quorum, cases, otherwise })
     }

@@ -2,7 +2,7 @@
 //!
 //! The goal, or *question*, *asks for* a highest vote, or for no vote, at some acceptors. The
 //! reasons are about the first slot, and about the votes cast so far together with those asked for.
-//! They assume correct Paxos (see [`BallotSearch::can_rule_out`]), and don't depend on
+//! They assume correct Paxos (see [`BallotSearch::can_be_exhaustive`]), and don't depend on
 //! crashes or partitions. Finding no reason proves nothing.
 //!
 //! # Why the votes in a range of ballots rule out other commands
@@ -33,7 +33,7 @@ use itertools::Itertools;
 
 use crate::engine::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, Message, PValue, Phase,
-    Quorum, Slot,
+    QuorumTally, Slot,
 };
 use crate::engine::sim::{HighestPValues, State, World};
 
@@ -43,12 +43,12 @@ use super::query::Goal;
 /// Why a goal can't be reached. A field called `asked` is a pvalue from the question.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Reason {
-    /// No replica will propose this command again: see [`Goal::performed_command`].
-    Performed(CommandId),
+    /// No replica will propose this command again: see [`Goal::command_never_proposed_again`].
+    AlreadyPerformed(CommandId),
     /// This acceptor is asked to vote, but is not in the initial configuration.
-    Standby(AcceptorId),
+    StandbyAcceptor(AcceptorId),
     /// Both pvalues are asked for, with one ballot and different commands (invariant A4).
-    TwoCommands([PValue; 2]),
+    TwoCommandsInBallot([PValue; 2]),
     /// The ballot of `asked` already has another command.
     AlreadyProposed {
         /// The command that its leader has sent in a `p2a`.
@@ -73,7 +73,7 @@ pub enum Reason {
         asked: PValue,
     },
     /// The leader of this pvalue has left its ballot, or skipped it, without proposing anything.
-    Abandoned(PValue),
+    BallotAbandoned(PValue),
     /// The `p2a` that an acceptor needs is not in flight, and its leader will not send it again.
     NoMoreP2a {
         /// The acceptor.
@@ -119,7 +119,7 @@ pub enum Reason {
     },
     /// The leader has started the ballot of `asked` with another proposal. Only a reported vote for
     /// the command of `asked` could replace that proposal, and no lower ballot can have one.
-    OwnProposal {
+    LeaderKeepsOwnProposal {
         /// The leader's proposal.
         proposal: CommandId,
         /// The pvalue that no acceptor can accept.
@@ -141,13 +141,13 @@ pub struct BallotRange {
 impl Reason {
     /// Returns the simplest reason why no run from `start` reaches `goal`, if one is known.
     pub fn find(start: &State, goal: &Goal) -> Option<Self> {
-        if let Some(command) = goal.performed_command(start) {
-            return Some(Self::Performed(command));
+        if let Some(command) = goal.command_never_proposed_again(start) {
+            return Some(Self::AlreadyPerformed(command));
         }
         let Goal::HighestPValues(wanted) = goal else {
             return None;
         };
-        if !BallotSearch::can_rule_out(start) {
+        if !BallotSearch::can_be_exhaustive(start) {
             return None;
         }
         let finder = ReasonFinder::new(start, wanted);
@@ -168,11 +168,11 @@ impl Reason {
     /// Returns `true` if the reason could stop being true once an acceptor's disk is wiped.
     pub const fn relies_on_disks(&self) -> bool {
         match self {
-            Self::Performed(_)
-            | Self::Standby(_)
-            | Self::TwoCommands(_)
+            Self::AlreadyPerformed(_)
+            | Self::StandbyAcceptor(_)
+            | Self::TwoCommandsInBallot(_)
             | Self::AlreadyProposed { .. }
-            | Self::Abandoned(_)
+            | Self::BallotAbandoned(_)
             | Self::NoMoreP2a { .. } => false,
             Self::AlreadyVoted { .. }
             | Self::AlreadyAdopted { .. }
@@ -181,7 +181,7 @@ impl Reason {
             | Self::TooManyCommands(_)
             | Self::TooFewAcceptors { .. }
             | Self::NoQuorumLeft { .. }
-            | Self::OwnProposal { .. } => true,
+            | Self::LeaderKeepsOwnProposal { .. } => true,
         }
     }
 }
@@ -191,7 +191,7 @@ struct ReasonFinder<'a> {
     start: &'a State,
     wanted: &'a HighestPValues,
     slot: Slot,
-    phase1_quorum: Quorum,
+    phase1_quorum: QuorumTally,
     /// The votes that are asked for, sorted by ballot.
     asked_votes: Vec<(PValue, AcceptorId)>,
     /// The command of each ballot that is asked for, or has had a commander.
@@ -232,7 +232,7 @@ impl<'a> ReasonFinder<'a> {
 
     /// Returns `true` if no phase 1 quorum can miss `count` acceptors.
     const fn is_too_many_to_miss(&self, count: usize) -> bool {
-        count > self.phase1_quorum.spare()
+        count > self.phase1_quorum.spare_member_count()
     }
 
     fn standby_acceptor(&self) -> Option<Reason> {
@@ -241,13 +241,13 @@ impl<'a> ReasonFinder<'a> {
             .iter()
             .map(|&(_, acceptor)| acceptor)
             .find(|&acceptor| !self.phase1_quorum.members().contains(acceptor))?;
-        Some(Reason::Standby(standby_acceptor))
+        Some(Reason::StandbyAcceptor(standby_acceptor))
     }
 
     fn two_commands(&self) -> Option<Reason> {
         let mut pairs = self.asked_votes.iter().map(|&(pvalue, _)| pvalue).dedup().tuple_windows();
         let (one, other) = pairs.find(|(one, other)| one.ballot == other.ballot)?;
-        Some(Reason::TwoCommands([one, other]))
+        Some(Reason::TwoCommandsInBallot([one, other]))
     }
 }
 
@@ -280,7 +280,7 @@ impl ReasonFinder<'_> {
             return Some(Reason::AlreadyAdopted { acceptor, adopted, asked });
         }
         if proposed.is_none() {
-            return (!self.leader_may_use(asked.ballot)).then_some(Reason::Abandoned(asked));
+            return (!self.leader_may_use(asked.ballot)).then_some(Reason::BallotAbandoned(asked));
         }
         (!self.may_still_receive(acceptor, asked)).then_some(Reason::NoMoreP2a { acceptor, asked })
     }
@@ -306,7 +306,7 @@ impl ReasonFinder<'_> {
         let is_in_ballot = leader.has_scouted && leader.ballot_num == asked.ballot;
         let must_keep_proposal =
             is_in_ballot && proposal != asked.command && !self.may_be_reported(asked);
-        must_keep_proposal.then_some(Reason::OwnProposal { proposal, asked })
+        must_keep_proposal.then_some(Reason::LeaderKeepsOwnProposal { proposal, asked })
     }
 
     /// Returns `true` if a ballot below that of `asked` can have a vote for its command.

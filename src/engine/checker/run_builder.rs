@@ -14,7 +14,7 @@ use itertools::Itertools;
 use super::summary::BallotSummary;
 use crate::engine::protocol::{
     AcceptorId, AcceptorSet, Ballot, Bug, CommandId, Configuration, Leader, LeaderId, MessageKind,
-    P2aRule, PValue, Phase, ProcessId, Quorum,
+    P2aRule, PValue, Phase, ProcessId, QuorumTally,
 };
 use crate::engine::sim::{Action, CommandArgument, DirectProposal, HighestPValues, Machine, World};
 
@@ -37,7 +37,7 @@ pub(super) fn build_run_from_summaries(
     let members = start.context().acceptors_of(Configuration::Initial);
     let mut ballots = Vec::new();
     for summary in summaries {
-        let heard = summary.origin?.heard;
+        let heard = summary.origin?.heard_from;
         ballots.push(BallotOutline {
             pvalue: summary.pvalue,
             source: CommandSource::Own,
@@ -105,7 +105,7 @@ struct PartialOutline {
 
 struct OutlineSearch<'a> {
     start: &'a World,
-    phase1_quorum: Quorum,
+    phase1_quorum: QuorumTally,
     /// The wanted votes that have yet to be cast, sorted by ballot.
     wanted_votes: Vec<(PValue, AcceptorId)>,
 }
@@ -188,16 +188,16 @@ impl<'a> OutlineSearch<'a> {
         })
     }
 
-    /// Drops what can't affect a later ballot. A quorum misses at most `spare()` acceptors, so it
-    /// always hears one of the highest `spare() + 1` reports.
+    /// Drops what can't affect a later ballot. A quorum misses at most `spare_member_count()`
+    /// acceptors, so it always hears one of the highest `spare_member_count() + 1` reports.
     fn without_irrelevant_parts(&self, mut state: StateBetweenBallots) -> StateBetweenBallots {
         // With this bug, leaders ignore the reports. An instructor can use it to show a state that
         // correct Paxos can't reach.
         if self.start.context().options.has_bug(Bug::IgnorePvalues) {
             state.reports.clear();
         }
-        if state.reports.len() > self.phase1_quorum.spare() {
-            state.reports.truncate(self.phase1_quorum.spare() + 1);
+        if state.reports.len() > self.phase1_quorum.spare_member_count() {
+            state.reports.truncate(self.phase1_quorum.spare_member_count() + 1);
             state.proposals.clear();
         }
         state
@@ -238,7 +238,7 @@ impl<'a> OutlineSearch<'a> {
         let (mut state, command) = (outline.state, pvalue.command);
         let others = state.reports.iter().take_while(|(_, reported)| *reported != command);
         let excluded_acceptors: AcceptorSet = others.map(|&(acceptor, _)| acceptor).collect();
-        if excluded_acceptors.count() > self.phase1_quorum.spare() {
+        if excluded_acceptors.count() > self.phase1_quorum.spare_member_count() {
             return None;
         }
         let earlier_proposal = state.proposals.insert(pvalue.ballot.leader, command);

@@ -26,11 +26,11 @@ pub struct BallotSummary {
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct ProposalOrigin {
     /// The earlier proposal that the leader loses in a restart.
-    pub forgotten: Option<CommandId>,
+    pub forgotten_command: Option<CommandId>,
     /// The acceptors whose promises the scout counts. Empty if no promise arrives in these steps.
-    pub heard: AcceptorSet,
+    pub heard_from: AcceptorSet,
     /// The ballot of the highest vote that they report.
-    pub reported: Option<Ballot>,
+    pub highest_reported_ballot: Option<Ballot>,
 }
 
 /// Replays `actions` from `start`, and summarizes each ballot in which they lead to a vote for the
@@ -83,19 +83,20 @@ impl Summarizer {
         let slot = after.context().options.first_slot;
         if let HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot, waitfor }) = branch {
             let members = after.context().acceptors_of(Configuration::Initial);
-            self.origins_in_progress.entry(ballot).or_default().heard =
+            self.origins_in_progress.entry(ballot).or_default().heard_from =
                 members.filter(|acceptor| !waitfor.contains(acceptor));
         } else if let HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) = branch
             && let ProcessId::Leader(leader) = process
             && accepted.slot == slot
         {
             let ballot = after.leader_state(leader).ballot_num;
-            self.origins_in_progress.entry(ballot).or_default().reported = Some(accepted.ballot);
+            self.origins_in_progress.entry(ballot).or_default().highest_reported_ballot =
+                Some(accepted.ballot);
         } else if let HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) = branch
             && pvalue.slot == slot
         {
             let mut origin = self.origins_in_progress.remove(&pvalue.ballot).unwrap_or_default();
-            origin.forgotten = self.lost_proposals.remove(&pvalue.ballot.leader);
+            origin.forgotten_command = self.lost_proposals.remove(&pvalue.ballot.leader);
             self.finished_origins.insert(pvalue, origin);
         } else if let HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue }) = branch
             && let ProcessId::Acceptor(acceptor) = process

@@ -15,7 +15,7 @@ use super::reason::{BallotRange, Reason};
 use super::summary::{BallotSummary, summarize_ballots};
 use crate::engine::narration::{join_with_and, join_with_or};
 use crate::engine::protocol::{
-    AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, Phase, Quorum,
+    AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, Phase, QuorumTally,
 };
 use crate::engine::sim::{Action, ActionKind, HighestPValues, History, Pattern, Predicate, State};
 use crate::engine::wording::format_count;
@@ -29,7 +29,7 @@ pub struct VerdictWriter<'a> {
     /// What was asked for.
     pub goal: &'a Goal,
     /// The goal as a clause, such as "L1 becomes active".
-    pub clause: &'a str,
+    pub goal_clause: &'a str,
     /// The state that the question starts from.
     pub start: &'a State,
     /// The question that the user entered, or `None` if the goal was picked from a list.
@@ -58,15 +58,19 @@ impl VerdictWriter<'_> {
             }
             Verdict::Yes(actions) => return self.write_yes(actions),
             Verdict::No(reason) => self.write_no(reason.as_ref()),
-            Verdict::NotWhile(outages) => self.write_no_during_outages(outages),
-            Verdict::NeedsReplica(leader) => Self::write_needs_replica(*leader),
+            Verdict::NoDuringOutages(outages) => self.write_no_during_outages(outages),
+            Verdict::InconclusiveWithoutReplica(leader) => Self::write_needs_replica(*leader),
             Verdict::Inconclusive(state_count) => self.write_inconclusive(*state_count),
         };
         VerdictText { summary, ..VerdictText::default() }
     }
 
     fn bug_clause(&self) -> &'static str {
-        if self.start.world.context().options.has_any_bug() { ", with a bug on" } else { "" }
+        if self.start.world.context().options.has_bug_or_unsafe_storage() {
+            ", with a bug on"
+        } else {
+            ""
+        }
     }
 
     fn conclusions(&self, actions: &[Action]) -> Vec<String> {
@@ -88,7 +92,7 @@ impl VerdictWriter<'_> {
         let quorum = end.quorum_for_slot(slot);
         let may_have_voted = |acceptor| wanted.by_acceptor.get(&acceptor) != Some(&None);
         // A bug or a wiped disk can erase votes, so an acceptor without any may still have voted.
-        if BallotSearch::can_rule_out(self.start)
+        if BallotSearch::can_be_exhaustive(self.start)
             && !quorum.with_replies_where(may_have_voted).is_reached()
         {
             return format!("Nothing is chosen, because no {} has voted.", quorum.noun());
@@ -146,7 +150,7 @@ impl VerdictWriter<'_> {
             Goal::HighestPValues(_) => {
                 let ballots = summarize_ballots(&self.start.world, actions);
                 // A line says what a leader "must propose", which may be false with a bug.
-                if BallotSearch::can_rule_out(self.start) {
+                if BallotSearch::can_be_exhaustive(self.start) {
                     let line =
                         |ballot: &BallotSummary| (ballot.last_step, self.ballot_line(ballot));
                     ballot_lines.extend(ballots.iter().map(line));
@@ -155,7 +159,7 @@ impl VerdictWriter<'_> {
                 format!("Yes, in {steps}.{unnamed}{}", self.note_on_numbering())
             }
             Goal::Predicate(_) | Goal::AgreementViolated => {
-                format!("Yes, in {steps}: {}.", self.clause)
+                format!("Yes, in {steps}: {}.", self.goal_clause)
             }
         };
         if ballot_lines.is_empty() {
@@ -175,13 +179,13 @@ impl VerdictWriter<'_> {
             return format!("{ballot}: {leader} has already proposed {command}; {votes}.");
         };
         let mut clauses = Vec::new();
-        if let Some(forgotten) = origin.forgotten {
+        if let Some(forgotten) = origin.forgotten_command {
             clauses.push(format!("restarts and forgets {forgotten}"));
         }
-        if origin.heard.count() > 0 {
-            clauses.push(format!("hears from {}", join_with_and(origin.heard.iter())));
+        if origin.heard_from.count() > 0 {
+            clauses.push(format!("hears from {}", join_with_and(origin.heard_from.iter())));
         }
-        clauses.push(match origin.reported {
+        clauses.push(match origin.highest_reported_ballot {
             Some(reported) => {
                 format!("must propose {command} (from {})", self.ballot_text(reported))
             }
@@ -247,7 +251,7 @@ impl VerdictWriter<'_> {
             .collect();
         let mut notes = String::new();
         // With a bug on, a restart may instead be there to trigger the bug.
-        if !restarted.is_empty() && BallotSearch::can_rule_out(self.start) {
+        if !restarted.is_empty() && BallotSearch::can_be_exhaustive(self.start) {
             let machines = join_with_and(restarted);
             notes += &format!(" This run restarts {machines} to erase an earlier proposal.");
         }
@@ -290,7 +294,7 @@ impl VerdictWriter<'_> {
 
     fn what_was_ruled_out(&self) -> String {
         let first_slot = Pattern::Exact(self.start.world.context().options.first_slot);
-        let state = format!("a state in which {}", self.clause);
+        let state = format!("a state in which {}", self.goal_clause);
         // A reconfiguration can't affect the first slot, so only other goals assume there is none.
         let (result, assumption) = match self.goal {
             Goal::HighestPValues(_) => ("these highest pvalues", NO_WIPED_DISK),
@@ -316,9 +320,9 @@ impl VerdictWriter<'_> {
 
     fn write_inconclusive(&self, state_count: usize) -> String {
         let states = format_count(state_count, "state", "states");
-        let reason = if BallotSearch::can_rule_out(self.start) {
+        let reason = if BallotSearch::can_be_exhaustive(self.start) {
             "There are too many states to try them all."
-        } else if self.start.world.context().options.has_any_bug() {
+        } else if self.start.world.context().options.has_bug_or_unsafe_storage() {
             "While a bug is on, the search often misses runs, so the state may still be reachable."
         } else {
             "It can cover every run only in correct Paxos, without a wiped disk, garbage \
@@ -332,13 +336,13 @@ impl VerdictWriter<'_> {
 impl VerdictWriter<'_> {
     fn explain_reason(&self, reason: &Reason) -> String {
         match *reason {
-            Reason::Performed(command) => format!(
+            Reason::AlreadyPerformed(command) => format!(
                 "Every replica has performed {command}, and answers a repeated request from its results."
             ),
-            Reason::Standby(acceptor) => {
+            Reason::StandbyAcceptor(acceptor) => {
                 format!("{acceptor} is a standby, so it has no vote in the first slot.")
             }
-            Reason::TwoCommands([one, other]) => format!(
+            Reason::TwoCommandsInBallot([one, other]) => format!(
                 "A ballot has only one command, so ballot {} can't have both {} and {}.",
                 self.ballot_text(one.ballot),
                 one.command,
@@ -356,7 +360,7 @@ impl VerdictWriter<'_> {
                 "{acceptor} has already adopted ballot {adopted}, so it refuses to vote in {}.",
                 asked.ballot
             ),
-            Reason::Abandoned(asked) => self.explain_abandoned_ballot(asked),
+            Reason::BallotAbandoned(asked) => self.explain_abandoned_ballot(asked),
             Reason::NoMoreP2a { acceptor, asked } => format!(
                 "{} has stopped sending its p2a for slot {} in ballot {}, and no copy is on its \
                  way to {acceptor}, so {acceptor} can't vote in that ballot.",
@@ -373,7 +377,7 @@ impl VerdictWriter<'_> {
             Reason::NoQuorumLeft { refusers, asked } => {
                 self.explain_no_quorum_left(refusers, asked)
             }
-            Reason::OwnProposal { proposal, asked } => format!(
+            Reason::LeaderKeepsOwnProposal { proposal, asked } => format!(
                 "{} has already started ballot {} with {proposal} as its proposal. In PMMC, a leader keeps \
                  its proposal unless an acceptor reports a vote, and no lower ballot can have a \
                  vote for {other}.",
@@ -514,13 +518,13 @@ impl VerdictWriter<'_> {
         )
     }
 
-    fn phase1_quorum(&self) -> Quorum {
+    fn phase1_quorum(&self) -> QuorumTally {
         let context = self.start.world.context();
         context.quorum(Phase::One, Configuration::Initial)
     }
 
     fn quorum_noun(&self) -> &'static str {
-        if self.phase1_quorum().is_majority() { "majority" } else { "phase 1 quorum" }
+        if self.phase1_quorum().needs_bare_majority() { "majority" } else { "phase 1 quorum" }
     }
 
     fn numbering(&self) -> Option<BallotNumbering> {

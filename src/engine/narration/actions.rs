@@ -11,7 +11,7 @@ use crate::engine::sim::{
 /// `A0 receives p2a(⟨0.1, 1, A⟩) from L1.`
 ///
 /// `world` is the world before the action, which need not be enabled.
-pub fn describe_action(view: &ViewOptions, world: &World, action: &Action) -> String {
+pub fn describe_upcoming_action(view: &ViewOptions, world: &World, action: &Action) -> String {
     let reason = match *action {
         Action::StartElection(leader) => ElectionReason::find(world, leader),
         _ => None,
@@ -24,7 +24,7 @@ pub fn describe_action(view: &ViewOptions, world: &World, action: &Action) -> St
     format!("{}{because}.", action_label(view, world, action))
 }
 
-/// Like [`describe_action`], but without a reason or the final period.
+/// Like [`describe_upcoming_action`], but without a reason or the final period.
 pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -> String {
     match action {
         Action::Deliver(Envelope { from, to, message }) => {
@@ -44,7 +44,7 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
         }
         Action::StartElection(leader) => format!("{leader} starts an election"),
         Action::StartElectionWith(requested) => {
-            let ballot = world.context().effective_ballot(*requested);
+            let ballot = world.context().ballot_subject_to_bugs(*requested);
             format!("{} starts an election with ballot {ballot}", requested.leader)
         }
         Action::Propose(proposal) => {
@@ -99,14 +99,16 @@ fn option_change_label(world: &World, change: OptionChange) -> String {
     let mut new = old.clone();
     change.apply_to(&mut new);
     match change {
-        OptionChange::Select(_) if new.on_preempted != old.on_preempted => {
+        OptionChange::SetValue(_) if new.on_preempted != old.on_preempted => {
             let reaction = match new.on_preempted {
                 OnPreempted::Wait => "stays passive",
                 OnPreempted::Rescout => "retries at once",
             };
             format!("From now on, a preempted leader {reaction}")
         }
-        OptionChange::Select(value) => format!("The option {} is now {value}", value.option().name),
+        OptionChange::SetValue(value) => {
+            format!("The option {} is now {value}", value.option().name)
+        }
         OptionChange::Window(slots) => format!("The window is now {slots}"),
         OptionChange::Bugs(SetChange::Add(bug)) => {
             let (first_letter, rest) = bug.help_text().trim_end_matches('.').split_at(1);
@@ -118,7 +120,9 @@ fn option_change_label(world: &World, change: OptionChange) -> String {
         OptionChange::Bugs(SetChange::Remove(bug)) => {
             format!("Once again, {}", bug.violated_rule())
         }
-        OptionChange::Stable(SetChange::Add(field)) if StableField::REQUIRED.contains(&field) => {
+        OptionChange::Stable(SetChange::Add(field))
+            if StableField::MUST_SURVIVE_CRASH.contains(&field) =>
+        {
             format!("Once again, {}", field.durability_rule())
         }
         OptionChange::Stable(SetChange::Add(field)) => {

@@ -17,7 +17,7 @@ use super::roles::leader::highest_competing_vote;
 use super::{HideableConcept, ViewOptions};
 use crate::engine::protocol::{
     AcceptorId, HandlerBranch, Leader, LeaderBranch, MessageKind, PValue, PhaseRequest, ProcessId,
-    Quorum,
+    QuorumTally,
 };
 use crate::engine::sim::{
     Action, ActionClass, Detail, Envelope, FieldValue, Notation, ProcessField, ProcessRef, State,
@@ -29,7 +29,7 @@ use crate::engine::wording::{comma_separated, format_count};
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Tally {
     /// Wordings of what is being counted, such as `slot 2: L0 heard` and `slot 2`.
-    pub subjects: Vec<String>,
+    pub headings: Vec<String>,
     /// The reply of each acceptor that was asked.
     pub replies: Vec<(AcceptorId, ReplyStatus)>,
     /// The quorum size, or `None` if it could give away a bug that the student is meant to find.
@@ -84,7 +84,7 @@ impl Tally {
 
     /// Returns `1 to go`, or `✓ enough` once the quorum is reached. Returns `None` if the quorum
     /// size is hidden, or if a rejection has just arrived.
-    pub fn progress(&self) -> Option<String> {
+    pub fn remaining_text(&self) -> Option<String> {
         if self.replies.iter().any(|(_, reply)| *reply == ReplyStatus::Rejected) {
             return None;
         }
@@ -135,7 +135,7 @@ impl Tally {
         let shows = |field| {
             view.shows_concept(HideableConcept::Status) || view.shows_field(leader.id.into(), field)
         };
-        let (quorum, subjects) = match request {
+        let (quorum, headings) = match request {
             PhaseRequest::P1a(ballot) if shows(ProcessField::Scouts) => {
                 let scout = leader.scouts.get(&ballot)?;
                 (scout.quorum(context), vec!["promises".to_owned()])
@@ -150,15 +150,15 @@ impl Tally {
             PhaseRequest::P1a(_) | PhaseRequest::P2a(_) => return None,
         };
         Some(Self {
-            subjects,
+            headings,
             replies: replies_in(quorum),
-            quorum_size: (!view.hides_bug(context)).then(|| quorum.size()),
+            quorum_size: (!view.hides_enabled_bug(context)).then(|| quorum.size()),
             has_changed: false,
         })
     }
 }
 
-/// Returns the [`Tally::subjects`] of the votes for `pvalue`.
+/// Returns the [`Tally::headings`] of the votes for `pvalue`.
 fn vote_tally_headings(state: &State, leader: &Leader, pvalue: PValue) -> Vec<String> {
     let PValue { slot, ballot, .. } = pvalue;
 
@@ -176,7 +176,7 @@ fn vote_tally_headings(state: &State, leader: &Leader, pvalue: PValue) -> Vec<St
     wordings.into()
 }
 
-fn replies_in(quorum: Quorum) -> Vec<(AcceptorId, ReplyStatus)> {
+fn replies_in(quorum: QuorumTally) -> Vec<(AcceptorId, ReplyStatus)> {
     let reply = |acceptor| {
         if quorum.replies().contains(acceptor) {
             ReplyStatus::Counted
@@ -203,8 +203,8 @@ impl fmt::Display for Tally {
                 clauses.push(format!("{words} {acceptors}"));
             }
         }
-        f.write_str(&self.subjects[0])?;
-        if let Some(progress) = self.progress() {
+        f.write_str(&self.headings[0])?;
+        if let Some(progress) = self.remaining_text() {
             write!(f, " ({progress})")?;
         }
         write!(f, ": {}", clauses.join("; "))
@@ -320,19 +320,19 @@ pub struct VisibleField {
     /// `true` if the last step added or changed the entry.
     pub values: Vec<(String, bool)>,
     /// The value that the last step replaced, unless the variable is a list.
-    pub replaced: Option<String>,
+    pub previous_value: Option<String>,
     /// Text to append if there is room. It is ` (none)` for an acceptor's initial ballot, which is
     /// written `0` and could be mistaken for `0.0`.
     pub suffix: &'static str,
     /// Number of earlier entries that were left out of `values`.
     pub omitted: usize,
     /// Whether the process is down, and the variable was not on its disk.
-    pub is_lost: bool,
+    pub is_lost_in_crash: bool,
 }
 
 impl VisibleField {
     /// Returns the highest index in `values` of an entry that was just added or changed.
-    pub fn last_changed_value(&self) -> Option<usize> {
+    pub fn last_changed_index(&self) -> Option<usize> {
         self.values.iter().rposition(|(_, is_new)| *is_new)
     }
 }
@@ -367,9 +367,9 @@ pub fn visible_fields(
             is_list,
             values: values.collect(),
             suffix: if *new == FieldValue::Ballot(None) { " (none)" } else { "" },
-            replaced: (!is_list && old != new).then(|| notation.value(old)),
+            previous_value: (!is_list && old != new).then(|| notation.value(old)),
             omitted,
-            is_lost: !after.is_up(process) && !field.is_on_disk(after, process),
+            is_lost_in_crash: !after.is_up(process) && !field.is_on_disk(after, process),
         });
     }
     fields
@@ -382,7 +382,9 @@ fn format_entry(notation: Notation, entry: &FieldValue, old: &[FieldValue]) -> (
         return (notation.value(entry), false);
     }
     let replacement = old.iter().find_map(|earlier| match (earlier, entry) {
-        (FieldValue::InSlot(old_slot, old), FieldValue::InSlot(slot, new)) if old_slot == slot => {
+        (FieldValue::CommandInSlot(old_slot, old), FieldValue::CommandInSlot(slot, new))
+            if old_slot == slot =>
+        {
             let change = format!("{} → {}", notation.command(*old), notation.command(*new));
             Some(notation.tuple(&[slot.to_string(), change]))
         }

@@ -7,7 +7,7 @@ use super::phrases::{MAX_LISTED, format_n_more, join_with_and};
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{
     CommandId, CommanderBranch, Configuration, HandlerBranch, Leader, LeaderId, PValue, Phase,
-    ProcessId, Quorum, Slot,
+    ProcessId, QuorumTally, Slot,
 };
 use crate::engine::sim::{AwaitedReply, Step, WaitCause, WaitForReply, World};
 use crate::engine::wording::format_count;
@@ -16,13 +16,13 @@ use crate::engine::wording::format_count;
 pub(super) fn describe_wait(world: &World, wait: &WaitForReply) -> String {
     let subject = format!("{} needs {}", wait.waiter, describe_awaited(world, wait));
     let obstacle = match &wait.cause {
-        WaitCause::Delayed(_) => return format!("{subject}."),
-        WaitCause::NoLeader(_) => "no leader takes over until a timeout".to_owned(),
+        WaitCause::LateOrLost(_) => return format!("{subject}."),
+        WaitCause::AwaitingTakeoverBy(_) => "no leader takes over until a timeout".to_owned(),
         WaitCause::Reproposing(slots) => {
             format!("is still re-proposing {}", format_count(*slots, "old slot", "old slots"))
         }
         WaitCause::Unreachable(peers) => describe_unreachable(world, wait.waiter, peers),
-        WaitCause::Abandoned(leader) => format!("{leader}'s commander has given up on it"),
+        WaitCause::CommanderExited(leader) => format!("{leader}'s commander has given up on it"),
         WaitCause::AlreadyResponded(replica) => format!("{replica} responds only once"),
     };
     let is_collected = |slot| world.leaders().iter().any(|leader| slot < leader.state.gc_slot);
@@ -35,11 +35,13 @@ pub(super) fn describe_wait(world: &World, wait: &WaitForReply) -> String {
 fn describe_awaited(world: &World, wait: &WaitForReply) -> String {
     // Not `ballot.leader`: with the bug `NoTiebreak`, every ballot has the id of `L0`.
     let leader = || world.leader_state(LeaderId(wait.waiter.index()));
-    let format_missing =
-        |quorum: Quorum, noun: &str| match (quorum.replies().count(), quorum.missing().max(1)) {
-            (0, count) => format_count(count, noun, &format!("{noun}s")),
-            (_, count) => format_n_more(count, noun),
-        };
+    let format_missing = |quorum: QuorumTally, noun: &str| match (
+        quorum.replies().count(),
+        quorum.missing_reply_count().max(1),
+    ) {
+        (0, count) => format_count(count, noun, &format!("{noun}s")),
+        (_, count) => format_n_more(count, noun),
+    };
     match wait.awaited {
         AwaitedReply::Response(_) => "a response".to_owned(),
         AwaitedReply::Decision(slot) => format!("slot {slot}'s decision"),
@@ -70,7 +72,7 @@ pub(super) fn describe_unreachable(
     let mut by_fault: BTreeMap<_, Vec<ProcessId>> = BTreeMap::new();
     for &peer in peers {
         let [can_send, can_hear] =
-            [(waiter, peer), (peer, waiter)].map(|(from, to)| world.are_connected(from, to));
+            [(waiter, peer), (peer, waiter)].map(|(from, to)| world.is_link_intact(from, to));
         let links_if_up = world.is_up(peer).then_some([can_send, can_hear]);
         by_fault.entry(links_if_up).or_default().push(peer);
     }
@@ -131,7 +133,7 @@ pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
 /// If `step` starts phase 2 for a slot that is already chosen, explains why the leader does that.
 pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
     // Once a bug has had an effect, the leader may be proposing the chosen command only by luck.
-    if step.after.monitor.has_deviated() {
+    if step.after.monitor.has_deviated_from_correct_paxos() {
         return None;
     }
     let history = step.after.history();

@@ -90,15 +90,15 @@ pub(super) fn describe_option_change(
 ) -> StepDescription {
     // A lesson may inject a bug for the student to find. That step still appears in the list of
     // events, so its summary must not name the bug.
-    if !view.shows_concept(HideableConcept::Rules) {
+    if !view.shows_concept(HideableConcept::RuleChanges) {
         return describe_action_only(view, step, "The rules change".to_owned());
     }
     let description = describe_action_only(view, step, summarize_option_change(change));
     match change {
-        OptionChange::Bugs(SetChange::Add(bug)) if !bug.volatile_fields().is_empty() => {
+        OptionChange::Bugs(SetChange::Add(bug)) if !bug.fields_lost_in_crash().is_empty() => {
             description.with_sentence("Crash one to see the effect.")
         }
-        OptionChange::Select(_)
+        OptionChange::SetValue(_)
         | OptionChange::Window(_)
         | OptionChange::Stable(_)
         | OptionChange::Bugs(_) => description,
@@ -114,15 +114,15 @@ pub fn summarize_option_change(change: OptionChange) -> String {
         options.on_preempted != on_preempted
     };
     match change {
-        OptionChange::Select(_) if switches_away_from(OnPreempted::Wait) => {
+        OptionChange::SetValue(_) if switches_away_from(OnPreempted::Wait) => {
             "Duel starts".to_owned()
         }
-        OptionChange::Select(_) if switches_away_from(OnPreempted::Rescout) => {
+        OptionChange::SetValue(_) if switches_away_from(OnPreempted::Rescout) => {
             "Duel ends".to_owned()
         }
         OptionChange::Bugs(SetChange::Add(bug)) => format!("Inject bug {bug}"),
         OptionChange::Bugs(SetChange::Remove(bug)) => format!("Remove bug {bug}"),
-        OptionChange::Select(_) | OptionChange::Window(_) | OptionChange::Stable(_) => {
+        OptionChange::SetValue(_) | OptionChange::Window(_) | OptionChange::Stable(_) => {
             format!("Set {change}")
         }
     }
@@ -174,7 +174,7 @@ fn recovered_state_clause(view: &ViewOptions, step: &Step, machine: Machine) -> 
         Machine::Process(ProcessId::Acceptor(_)) if kept.is_empty() => {
             " with an empty disk".to_owned()
         }
-        _ if view.hides_bug(context) => String::new(),
+        _ if view.hides_enabled_bug(context) => String::new(),
         _ if resets_diskless_replica(step) => {
             " with an empty log, which it can learn again".to_owned()
         }

@@ -5,7 +5,8 @@ use super::description::{StepDescription, join_effect_and_cause};
 use super::listing::{PseudocodeTrace, header, line, listing};
 use super::phrases::spell_count_with_noun;
 use crate::engine::protocol::{
-    AcceptorId, CollectionBranch, HandlerBranch, Leader, LeaderId, ProcessId, ReplicaId, Slot,
+    AcceptorId, GarbageCollectionBranch, HandlerBranch, Leader, LeaderId, ProcessId, ReplicaId,
+    Slot,
 };
 use crate::engine::sim::{Event, ProcessRef, Step};
 
@@ -18,7 +19,7 @@ pub(super) fn add_to_description(
 ) -> StepDescription {
     let branches = || {
         step.events.iter().filter_map(|event| match *event {
-            Event::Executed { process, branch: HandlerBranch::Collection(branch) } => {
+            Event::Executed { process, branch: HandlerBranch::GarbageCollection(branch) } => {
                 Some((branch, process))
             }
             Event::Executed { .. } | Event::Sent(_) | Event::Lost(_) => None,
@@ -30,7 +31,8 @@ pub(super) fn add_to_description(
         return replacement;
     }
     // The remaining case is a leader that learns of a higher `gc_slot` from a `p1b`.
-    let collects = branches().find(|(branch, _)| *branch == CollectionBranch::LeaderCollects);
+    let collects =
+        branches().find(|(branch, _)| *branch == GarbageCollectionBranch::LeaderCollects);
     let Some((_, ProcessId::Leader(id))) = collects else {
         return description;
     };
@@ -43,16 +45,16 @@ fn describe_branch(
     view: &ViewOptions,
     step: &Step,
     process: ProcessId,
-    branch: CollectionBranch,
+    branch: GarbageCollectionBranch,
 ) -> Option<StepDescription> {
     Some(match (branch, process) {
-        (CollectionBranch::ProgressReceived { from }, ProcessId::Leader(id)) => {
+        (GarbageCollectionBranch::ProgressReceived { from }, ProcessId::Leader(id)) => {
             describe_progress_message(view, step, id, from)
         }
-        (CollectionBranch::CollectReceived { gc_slot }, ProcessId::Acceptor(id)) => {
+        (GarbageCollectionBranch::CollectReceived { gc_slot }, ProcessId::Acceptor(id)) => {
             describe_collect_message(step, id, gc_slot)
         }
-        (CollectionBranch::ProposalIgnored { slot, command }, id) => StepDescription {
+        (GarbageCollectionBranch::ProposalIgnored { slot, command }, id) => StepDescription {
             text: join_effect_and_cause(
                 &format!("{id} ignores {}", view.command_name(command)),
                 &format!("slot {slot} is decided and collected"),
@@ -138,29 +140,29 @@ listing!(
 pub(super) fn trace_branch(
     trace: &mut PseudocodeTrace<'_>,
     before: ProcessRef<'_>,
-    branch: CollectionBranch,
+    branch: GarbageCollectionBranch,
 ) {
     let after = &trace.step.after.world;
     match (branch, before) {
-        (CollectionBranch::ProgressSent, ProcessRef::Replica(replica)) => {
+        (GarbageCollectionBranch::ProgressSent, ProcessRef::Replica(replica)) => {
             let slot_out = after.replica_state(replica.state.id).slot_out;
             trace.record_lines(&[&ON_PERFORMED]);
             trace.record_with_values(&SEND_PROGRESS, format!("slot_out = {slot_out}"));
         }
-        (CollectionBranch::ProgressReceived { from }, ProcessRef::Leader(leader)) => {
+        (GarbageCollectionBranch::ProgressReceived { from }, ProcessRef::Leader(leader)) => {
             trace_progress_message(trace, &leader.state, from);
         }
-        (CollectionBranch::CollectSent, _) => trace.record_lines(&[&SEND_COLLECT]),
-        (CollectionBranch::LeaderCollects, ProcessRef::Leader(leader)) => {
+        (GarbageCollectionBranch::CollectSent, _) => trace.record_lines(&[&SEND_COLLECT]),
+        (GarbageCollectionBranch::LeaderCollects, ProcessRef::Leader(leader)) => {
             let gc_slot = after.leader_state(leader.state.id).gc_slot;
             trace.record_lines(&[&LEADER_COLLECTS]);
             trace.record_with_values(&DISCARD_PROPOSALS, format!("gc_slot := {gc_slot}"));
         }
-        (CollectionBranch::ProposalIgnored { slot, .. }, ProcessRef::Leader(leader)) => {
+        (GarbageCollectionBranch::ProposalIgnored { slot, .. }, ProcessRef::Leader(leader)) => {
             let values = format!("{slot} < {}", leader.state.gc_slot);
             trace.record_condition(&PROPOSE_CHECK, true, values);
         }
-        (CollectionBranch::CollectReceived { gc_slot }, ProcessRef::Acceptor(acceptor)) => {
+        (GarbageCollectionBranch::CollectReceived { gc_slot }, ProcessRef::Acceptor(acceptor)) => {
             let old = acceptor.state.gc_slot;
             trace.record_lines(&[&ON_COLLECT]);
             trace.record_condition(&COLLECT_CHECK, gc_slot > old, format!("{gc_slot} > {old}"));
@@ -168,7 +170,7 @@ pub(super) fn trace_branch(
                 trace.record_lines(&[&DISCARD_PVALUES]);
             }
         }
-        (CollectionBranch::VoteNotKept, _) => trace.record_lines(&[&DISCARD_VOTE]),
+        (GarbageCollectionBranch::VoteNotKept, _) => trace.record_lines(&[&DISCARD_VOTE]),
         _ => unreachable!("a process runs only the handlers of its role"),
     }
 }

@@ -22,7 +22,7 @@ pub struct VoteGrid {
     /// The acceptor of each column.
     pub acceptors: Vec<AcceptorId>,
     /// Whether the grid is captioned "not chosen".
-    pub says_not_chosen: bool,
+    pub shows_not_chosen_caption: bool,
     /// One row per pvalue that has a vote, highest ballot first.
     pub rows: Vec<PValueVoteRow>,
 }
@@ -37,7 +37,7 @@ pub struct PValueVoteRow {
     /// Whether each acceptor has accepted it, indexed by acceptor.
     pub accepted_by: Vec<bool>,
     /// Whether each acceptor has promised a higher ballot. All `false` if the view hides that.
-    pub ruled_out_by: Vec<bool>,
+    pub promised_higher_by: Vec<bool>,
     /// Whether a quorum has accepted the pvalue. Always `false` if the view hides what is chosen.
     pub is_chosen: bool,
 }
@@ -48,7 +48,7 @@ impl VoteGrid {
         let (world, history) = (&state.world, state.history());
         let acceptors: Vec<_> = world.cluster().acceptors().collect();
         let shows_chosen = view.shows_concept(HideableConcept::Chosen);
-        let shows_promises = view.shows_concept(HideableConcept::Promises);
+        let shows_promises = view.shows_concept(HideableConcept::PromisesInVoteGrid);
         let row_of = |pvalue: PValue| {
             let voters = history.voters(&pvalue);
             let has_promised_higher =
@@ -57,7 +57,7 @@ impl VoteGrid {
                 pvalue,
                 label: format!("{} {}", pvalue.ballot, view.command_name(pvalue.command)),
                 accepted_by: acceptors.iter().map(|&id| voters.contains(id)).collect(),
-                ruled_out_by: acceptors.iter().map(has_promised_higher).collect(),
+                promised_higher_by: acceptors.iter().map(has_promised_higher).collect(),
                 is_chosen: shows_chosen && history.is_pvalue_chosen(&pvalue),
             }
         };
@@ -67,7 +67,7 @@ impl VoteGrid {
         Self {
             slot,
             acceptors,
-            says_not_chosen: shows_chosen && rows.iter().all(|row| !row.is_chosen),
+            shows_not_chosen_caption: shows_chosen && rows.iter().all(|row| !row.is_chosen),
             rows,
         }
     }
@@ -94,18 +94,18 @@ pub enum LogCell {
     /// It knows the decision, but is waiting for an earlier slot.
     Decided(CommandId),
     /// It performed this command, but then lost its `slot_out` in a crash, so it will do so again.
-    Repeated(CommandId),
+    ToPerformAgain(CommandId),
     /// It has performed this command. A command that was decided twice ran only in its first slot.
     Performed(CommandId),
 }
 
 impl LogCell {
     /// Returns what a legend says about the cell, or `None` if it needs no explanation.
-    pub const fn meaning(self) -> Option<&'static str> {
+    pub const fn legend_text(self) -> Option<&'static str> {
         match self {
             Self::Proposed(_) => Some("proposed"),
             Self::Decided(_) => Some("behind a gap"),
-            Self::Repeated(_) => Some("to repeat"),
+            Self::ToPerformAgain(_) => Some("to repeat"),
             Self::Empty | Self::Performed(_) => None,
         }
     }
@@ -132,7 +132,7 @@ impl LogGrid {
         let first_slot = state.world.context().options.first_slot;
         let replicas = state.world.replicas();
         let next_proposals = replicas.iter().map(|replica| replica.state.slot_in);
-        let after_last_vote = state.history().last_slot().map(Slot::next);
+        let after_last_vote = state.history().last_used_slot().map(Slot::next);
         let end = next_proposals.chain(after_last_vote).max();
 
         let earlier_columns = u32::try_from(columns.saturating_sub(1)).unwrap_or(u32::MAX);
@@ -152,7 +152,7 @@ fn replica_log_cell(replica: &Replica, slot: Slot) -> LogCell {
     };
     match (replica.decisions.get(&slot), replica.proposals.get(&slot)) {
         (Some(command), _) if slot < replica.slot_out => LogCell::Performed(*command),
-        (Some(command), _) if has_no_gap() => LogCell::Repeated(*command),
+        (Some(command), _) if has_no_gap() => LogCell::ToPerformAgain(*command),
         (Some(command), _) => LogCell::Decided(*command),
         (None, Some(command)) => LogCell::Proposed(*command),
         (None, None) => LogCell::Empty,

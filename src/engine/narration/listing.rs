@@ -6,7 +6,9 @@ use std::{fmt, ptr};
 
 use super::phrases::format_ballot_num;
 use super::view_options::ViewOptions;
-use crate::engine::protocol::{Ballot, CommandId, ProtocolContext, ProtocolOptions, Quorum, Slot};
+use crate::engine::protocol::{
+    Ballot, CommandId, ProtocolContext, ProtocolOptions, QuorumTally, Slot,
+};
 use crate::engine::sim::Step;
 use crate::engine::wording::comma_separated;
 
@@ -192,9 +194,9 @@ impl<'a> PseudocodeTrace<'a> {
 
     /// Records `line`, whose condition is `|waitfor| < n/2`, or `n - |waitfor| >= quorum` if the
     /// quorum is not a majority.
-    pub(super) fn record_quorum_condition(&mut self, line: &'static CodeLine, quorum: Quorum) {
+    pub(super) fn record_quorum_condition(&mut self, line: &'static CodeLine, quorum: QuorumTally) {
         let waitfor = format!("waitfor = {{{}}}", comma_separated(quorum.waitfor().iter()));
-        let values = if quorum.is_majority() {
+        let values = if quorum.needs_bare_majority() {
             waitfor
         } else {
             format!("{waitfor}, quorum = {}", quorum.size())

@@ -17,7 +17,7 @@ pub fn loss_note<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<String
     match last.action.class() {
         ActionClass::Restart(machine) => missed_while_down_note(machine, steps),
         ActionClass::NetworkRepair => lost_in_partition_note(steps),
-        ActionClass::NewExchange(_)
+        ActionClass::ProcessInitiative(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_)
         | ActionClass::Delivery(_) => first_loss_note(last, steps),
@@ -26,7 +26,7 @@ pub fn loss_note<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<String
         | ActionClass::Crash(_)
         | ActionClass::LinkCut
         | ActionClass::Slowdown(_)
-        | ActionClass::Bookkeeping => None,
+        | ActionClass::OptionChangeOrWait => None,
     }
 }
 
@@ -74,7 +74,7 @@ fn lost_in_partition_note<'a>(earlier: impl Iterator<Item = &'a Step>) -> Option
     let partitioned = earlier.take_while(|step| step.after.world.partition().is_some());
     let lost_on_cut_links = |step: &Step| {
         let is_cut =
-            |envelope: &&Envelope| !step.after.world.are_connected(envelope.from, envelope.to);
+            |envelope: &&Envelope| !step.after.world.is_link_intact(envelope.from, envelope.to);
         step.lost_messages().filter(is_cut).count()
     };
     let lost = match partitioned.map(lost_on_cut_links).sum() {

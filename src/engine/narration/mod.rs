@@ -29,7 +29,7 @@ mod step;
 mod view_options;
 mod violation;
 
-pub use actions::describe_action;
+pub use actions::describe_upcoming_action;
 pub use box_contents::{ReplyStatus, Tally, VisibleField, process_status_wordings, visible_fields};
 pub use cluster_notes::{
     lagging_replica_note, outdated_leaders, pending_configuration_note, reproposal_note,

@@ -7,7 +7,7 @@ use itertools::Itertools;
 
 use super::cluster_notes::{describe_unreachable, describe_wait};
 use super::phrases::{join_with_and, join_with_or};
-use crate::engine::protocol::{LeaderId, Phase, ProcessId, Quorum};
+use crate::engine::protocol::{LeaderId, Phase, ProcessId, QuorumTally};
 use crate::engine::sim::{
     Action, Clock, NewCommandBlocker, OptionChange, Progress, Repair, SetChange, State,
     WaitForReply, World,
@@ -50,14 +50,18 @@ fn summarize_blocker(world: &World, blocker: &NewCommandBlocker) -> String {
         NewCommandBlocker::NoReplica(leader) => format!("{leader} has no replica"),
         NewCommandBlocker::ReplicaBehind(replica) => format!("{replica} is too far behind"),
         NewCommandBlocker::NoClient(replica) => format!("{replica} has no client"),
-        NewCommandBlocker::Abandoned(leader, slot) => format!("{leader} gave up on slot {slot}"),
+        NewCommandBlocker::CommanderExited(leader, slot) => {
+            format!("{leader} gave up on slot {slot}")
+        }
         NewCommandBlocker::VoteRefused(acceptor, _) => format!("{acceptor} won't vote again"),
-        NewCommandBlocker::HeldBack(.., ref cause) => match **cause {
+        NewCommandBlocker::DefersToBlockedLeader(.., ref cause) => match **cause {
             NewCommandBlocker::NoQuorum(rival, ..) => format!("{rival} has no quorum"),
             ref cause => summarize_blocker(world, cause),
         },
-        NewCommandBlocker::Rivals(leader, rival) => format!("{leader} and {rival} compete"),
-        NewCommandBlocker::RuleOff => "a rule is off".to_owned(),
+        NewCommandBlocker::CompetingLeaders(leader, rival) => {
+            format!("{leader} and {rival} compete")
+        }
+        NewCommandBlocker::LivenessRuleDisabled => "a rule is off".to_owned(),
     }
 }
 
@@ -70,7 +74,9 @@ fn describe_blocker(world: &World, blocker: &NewCommandBlocker) -> String {
         NewCommandBlocker::Loss(percent) => {
             format!("The network loses {percent}% of all messages.")
         }
-        NewCommandBlocker::RuleOff => "A rule that progress depends on is turned off.".to_owned(),
+        NewCommandBlocker::LivenessRuleDisabled => {
+            "A rule that progress depends on is turned off.".to_owned()
+        }
         NewCommandBlocker::NoLeader => "Only a leader can get a command decided.".to_owned(),
         NewCommandBlocker::NoQuorum(leader, phase, quorum) => {
             describe_missing_quorum(world, leader, phase, quorum)
@@ -84,17 +90,17 @@ fn describe_blocker(world: &World, blocker: &NewCommandBlocker) -> String {
         NewCommandBlocker::ReplicaBehind(replica) => {
             format!("{replica} has missed old decisions, and reaches no replica that has them.")
         }
-        NewCommandBlocker::Abandoned(leader, slot) => {
+        NewCommandBlocker::CommanderExited(leader, slot) => {
             format!("{leader}'s commander has given up on slot {slot}, and the log can't skip it.")
         }
         NewCommandBlocker::VoteRefused(acceptor, slot) => {
             format!("Slot {slot} needs {acceptor}'s vote, but {acceptor} keeps its first one.")
         }
-        NewCommandBlocker::HeldBack(leader, rival, ref cause) => format!(
+        NewCommandBlocker::DefersToBlockedLeader(leader, rival, ref cause) => format!(
             "{} {leader} won't take over while {rival} answers its pings.",
             describe_blocker(world, cause)
         ),
-        NewCommandBlocker::Rivals(leader, rival) => {
+        NewCommandBlocker::CompetingLeaders(leader, rival) => {
             format!("{leader} and {rival} may keep preempting each other.")
         }
     }
@@ -104,7 +110,7 @@ fn describe_missing_quorum(
     world: &World,
     leader: LeaderId,
     phase: Phase,
-    quorum: Quorum,
+    quorum: QuorumTally,
 ) -> String {
     let replies = match phase {
         Phase::One => format_count(quorum.size(), "promise", "promises"),

@@ -145,7 +145,7 @@ pub enum LineStatus {
     /// The line ran. For an `if` whose body is on later lines, the condition may have been false.
     Ran,
     /// The line has the form `if condition: body`, and the condition was false.
-    OnlyTested,
+    ConditionFalse,
     /// The step did not get to the line.
     Skipped,
     /// The step has yet to be taken.
@@ -200,7 +200,7 @@ fn lines_of_entered_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLin
     let mut trace_with_bug_notes = actual_trace.clone();
     // `replay_without_bugs` also replaces quorums that don't intersect. With such quorums, the
     // replay may differ although no bug is to blame.
-    let can_blame_bug = context.quorums_intersect() && !view.hides_bug(context);
+    let can_blame_bug = context.quorums_intersect() && !view.hides_enabled_bug(context);
     let bug_free_step = step.replay_without_bugs().filter(|_| can_blame_bug);
     if let Some(bug_free_step) = &bug_free_step {
         trace_with_bug_notes.annotate_differences_from(&trace_step(view, bug_free_step));
@@ -221,7 +221,7 @@ fn lines_of_entered_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLin
             None => LineStatus::Skipped,
             // A bug may run the body although the condition is false.
             Some(_) if has_inline_body && was_always_false && bug_free_step.is_none() => {
-                LineStatus::OnlyTested
+                LineStatus::ConditionFalse
             }
             Some(_) => LineStatus::Ran,
         };
@@ -278,7 +278,7 @@ fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: ProcessRef<'_>, branch:
         (HandlerBranch::Acceptor(branch), ProcessRef::Acceptor(before)) => {
             acceptor::trace_branch(trace, &before.state, branch);
         }
-        (HandlerBranch::Collection(branch), _) => {
+        (HandlerBranch::GarbageCollection(branch), _) => {
             garbage_collection::trace_branch(trace, before, branch);
         }
         _ => unreachable!("a process runs only the handlers of its role"),

@@ -20,8 +20,8 @@ use crate::engine::wording::truncate;
 /// have done. A view can hide that addition.
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
     let narration = describe_step(view, step).text;
-    if !view.shows_concept(HideableConcept::Rules)
-        || step.before.monitor.has_deviated()
+    if !view.shows_concept(HideableConcept::RuleChanges)
+        || step.before.monitor.has_deviated_from_correct_paxos()
         || environment::resets_diskless_replica(step)
     {
         return narration;

@@ -21,7 +21,7 @@ pub struct ViewOptions {
     pub hidden_messages: BTreeSet<MessageKind>,
     /// Whether commands' names are wrapped in invisible [marks](Notation::COMMAND_MARKS), by which
     /// the screen finds and colors them.
-    pub marks_commands: bool,
+    pub colors_command_names: bool,
 }
 
 impl Default for ViewOptions {
@@ -29,7 +29,7 @@ impl Default for ViewOptions {
         Self {
             visible: ViewItem::default_view_items().collect(),
             hidden_messages: BTreeSet::new(),
-            marks_commands: false,
+            colors_command_names: false,
         }
     }
 }
@@ -45,15 +45,15 @@ impl ViewOptions {
         }
     }
 
-    /// Returns this view with [`Self::marks_commands`] set.
+    /// Returns this view with [`Self::colors_command_names`] set.
     #[must_use]
-    pub fn marking_commands(&self) -> Self {
-        Self { marks_commands: true, ..self.clone() }
+    pub fn with_colored_command_names(&self) -> Self {
+        Self { colors_command_names: true, ..self.clone() }
     }
 
     /// Returns a formatter that colors commands' names if this view does.
     pub fn notation(&self, detail: Detail) -> Notation {
-        Notation { detail, marks_commands: self.marks_commands }
+        Notation { detail, colors_command_names: self.colors_command_names }
     }
 
     /// Returns the name of `command`, with its invisible color marks if this view uses them.
@@ -107,13 +107,13 @@ impl ViewOptions {
 
     /// Returns `true` if a bug is enabled that the student is meant to find. The narration must
     /// then be equally cautious under every bug, or its wording would reveal which bug is on.
-    pub fn hides_bug(&self, context: &ProtocolContext) -> bool {
-        !self.shows_concept(HideableConcept::Rules) && !context.is_correct_paxos()
+    pub fn hides_enabled_bug(&self, context: &ProtocolContext) -> bool {
+        !self.shows_concept(HideableConcept::RuleChanges) && !context.is_correct_paxos()
     }
 
     /// Returns `true` if the narration may say that an acceptor will reject lower ballots.
     pub(super) fn may_claim_promises_hold(&self, context: &ProtocolContext) -> bool {
-        if self.hides_bug(context) {
+        if self.hides_enabled_bug(context) {
             return false;
         }
         let options = &context.options;
@@ -160,7 +160,7 @@ impl ViewOptions {
     }
 
     /// If `process` is hidden, shows its whole group with every field that any member shows.
-    pub fn reveal_like_peers(&mut self, process: ProcessId) {
+    pub fn reveal_group_if_hidden(&mut self, process: ProcessId) {
         if !self.shows_process(process)
             && let Some(group) = ProcessGroup::of_process(process)
         {
@@ -205,22 +205,22 @@ pub enum HideableConcept {
     Status,
     /// Which rules of the protocol are turned off, for example by an injected bug.
     #[strum(serialize = "rules")]
-    Rules,
+    RuleChanges,
     /// The clients.
     Clients,
     /// What the sandbox shows beyond the lecture slides: further state, which fields are on disk,
     /// notes on the cluster, and violations of invariants other than agreement.
     #[strum(serialize = "details")]
-    Details,
+    SandboxDetails,
     /// In the grid of votes, which acceptors have promised a higher ballot. Hidden by default.
     #[strum(serialize = "promises")]
-    Promises,
+    PromisesInVoteGrid,
 }
 
 impl HideableConcept {
     /// The concepts that the sandbox shows.
     const DEFAULT: [Self; 5] =
-        [Self::Chosen, Self::Status, Self::Rules, Self::Clients, Self::Details];
+        [Self::Chosen, Self::Status, Self::RuleChanges, Self::Clients, Self::SandboxDetails];
 }
 
 /// All processes of one role. Clients have no group, because none of their fields is displayed.
@@ -281,7 +281,7 @@ pub enum ViewItem {
 impl ViewItem {
     /// The items that are displayed only if a page lists them.
     const HIDDEN_BY_DEFAULT: [Self; 3] = [
-        Self::Concept(HideableConcept::Promises),
+        Self::Concept(HideableConcept::PromisesInVoteGrid),
         Self::GroupField(ProcessGroup::Replicas, ProcessField::SlotIn),
         Self::GroupField(ProcessGroup::Replicas, ProcessField::SlotOut),
     ];

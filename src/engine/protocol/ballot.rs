@@ -97,7 +97,7 @@ mod tests {
         PValue {
             slot: Slot(slot),
             ballot: Ballot { seqnum, leader: LeaderId(leader) },
-            command: CommandId::lettered(command),
+            command: CommandId::with_default_name(command),
         }
     }
 

@@ -61,7 +61,7 @@ macro_rules! bugs {
 
             /// Returns the fields that a crash erases because of this bug, although they should be
             /// in stable storage. A bug that erases fields has no other effect.
-            pub const fn volatile_fields(self) -> &'static [StableField] {
+            pub const fn fields_lost_in_crash(self) -> &'static [StableField] {
                 match self { $(Self::$bug => &[$($(StableField::$field),+)?]),+ }
             }
 

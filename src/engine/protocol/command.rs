@@ -25,7 +25,7 @@ impl CommandId {
 
     /// Returns the id that command number `index` has in a run that only uses the default names:
     /// A for 0, B for 1, and so on.
-    pub const fn lettered(index: u16) -> Self {
+    pub const fn with_default_name(index: u16) -> Self {
         let name = CommandName::letters(index as u32);
         Self { index, name }
     }
@@ -95,7 +95,7 @@ pub enum Op {
 
 impl Op {
     /// Returns `put k1 <value>`, for callers that don't care about the key.
-    pub fn writing(value: String) -> Self {
+    pub fn put_to_default_key(value: String) -> Self {
         let key = "k1".to_owned();
         Self::Put { key, value }
     }

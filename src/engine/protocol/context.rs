@@ -11,7 +11,7 @@ use super::command_name::{CommandName, is_reserved};
 use super::configuration::Configuration;
 use super::options::ProtocolOptions;
 use super::process_id::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
-use super::quorum::{AcceptorSet, Quorum};
+use super::quorum::{AcceptorSet, QuorumTally};
 
 /// A phase of the Synod protocol (section 2.2 of the PMMC paper).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -76,7 +76,7 @@ impl ProtocolContext {
             return id;
         }
         let client = self.cluster.clients().next();
-        let op = Op::writing(name.to_string());
+        let op = Op::put_to_default_key(name.to_string());
         self.insert_command(name, Command { client, op })
     }
 
@@ -127,7 +127,7 @@ impl ProtocolContext {
 
     /// Returns `true` if a reconfiguration has been requested. Until then, every slot belongs to
     /// the initial configuration, so no process has to keep track of configurations.
-    pub const fn has_reconfiguration(&self) -> bool {
+    pub const fn has_reconfiguration_request(&self) -> bool {
         !self.reconfigurations.is_empty()
     }
 
@@ -158,16 +158,16 @@ impl ProtocolContext {
     /// Returns an empty tally of the quorum that `phase` needs in `configuration`.
     ///
     /// The quorum is a majority unless an option sets another size, as in Flexible Paxos. It
-    /// ignores bugs; [`Self::effective_quorum`] applies them.
-    pub fn quorum(&self, phase: Phase, configuration: Configuration) -> Quorum {
+    /// ignores bugs; [`Self::quorum_subject_to_bugs`] applies them.
+    pub fn quorum(&self, phase: Phase, configuration: Configuration) -> QuorumTally {
         let members = self.acceptors_of(configuration);
         let size = match phase {
             Phase::One => self.options.phase1_quorum,
             Phase::Two => self.options.phase2_quorum,
         };
         match size {
-            Some(size) => Quorum::new(members, size as usize),
-            None => Quorum::majority(members),
+            Some(size) => QuorumTally::new(members, size as usize),
+            None => QuorumTally::majority(members),
         }
     }
 
@@ -188,7 +188,7 @@ impl ProtocolContext {
     /// Returns `true` if no bug is enabled, stable storage has all that Paxos needs, and quorums
     /// intersect.
     pub fn is_correct_paxos(&self) -> bool {
-        !self.options.has_any_bug() && self.quorums_intersect()
+        !self.options.has_bug_or_unsafe_storage() && self.quorums_intersect()
     }
 
     /// Returns `true` if every phase 1 quorum shares an acceptor with every phase 2 quorum, which
@@ -205,7 +205,11 @@ impl ProtocolContext {
 impl ProtocolContext {
     /// Returns the quorum that a leader actually waits for, which a bug can make differ from
     /// [`Self::quorum`].
-    pub fn effective_quorum(&self, phase: Phase, configuration: Configuration) -> Quorum {
+    pub fn quorum_subject_to_bugs(
+        &self,
+        phase: Phase,
+        configuration: Configuration,
+    ) -> QuorumTally {
         let quorum = self.quorum(phase, configuration);
         let has_bug = |bug| self.options.has_bug(bug);
         let size = match phase {
@@ -215,12 +219,12 @@ impl ProtocolContext {
             _ if has_bug(Bug::OldQuorumSize) => self.quorum(phase, Configuration::Initial).size(),
             Phase::One | Phase::Two => quorum.size(),
         };
-        Quorum::new(quorum.members(), size)
+        QuorumTally::new(quorum.members(), size)
     }
 
     /// Returns the ballot that a leader actually uses if it picks `ballot`. With
     /// [`Bug::NoTiebreak`], every ballot has the id of leader 0.
-    pub fn effective_ballot(&self, ballot: Ballot) -> Ballot {
+    pub fn ballot_subject_to_bugs(&self, ballot: Ballot) -> Ballot {
         if self.options.has_bug(Bug::NoTiebreak) {
             return Ballot { leader: LeaderId(0), ..ballot };
         }

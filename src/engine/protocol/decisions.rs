@@ -49,7 +49,7 @@ mod tests {
 
     #[test]
     fn first_slot_of_a_command_is_the_lowest_that_still_holds_it() {
-        let [a, b, c] = [0, 1, 2].map(CommandId::lettered);
+        let [a, b, c] = [0, 1, 2].map(CommandId::with_default_name);
         let mut decisions = Decisions::default();
         for (slot, command) in [(5, a), (2, a), (3, c)] {
             decisions.insert(Slot(slot), command);

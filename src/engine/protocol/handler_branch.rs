@@ -47,7 +47,7 @@ define_handler_branch!(
     Scout(ScoutBranch),
     Commander(CommanderBranch),
     Acceptor(AcceptorBranch),
-    Collection(CollectionBranch)
+    GarbageCollection(GarbageCollectionBranch)
 );
 
 /// A branch of a client's handlers (section 1).
@@ -359,7 +359,7 @@ pub enum AcceptorBranch {
 /// A branch of garbage collection (section 4.2), in any role.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, VariantNames)]
 #[strum(prefix = "collection.", serialize_all = "snake_case")]
-pub enum CollectionBranch {
+pub enum GarbageCollectionBranch {
     /// A replica tells the leaders its new `slot_out`.
     ProgressSent,
     /// A leader learns a replica's `slot_out`.

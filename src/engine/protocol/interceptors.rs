@@ -340,7 +340,7 @@ fn overwrite_proposal(leader: &mut Leader, delivery: &mut Delivery<'_>) {
 }
 
 /// If a preemption starts an election, puts the id of leader 0 in the new ballot.
-/// [`run_for_office`] does so for other elections.
+/// [`start_next_election`] does so for other elections.
 fn no_tiebreak(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     match delivery.message {
         Message::Preempted { .. } => as_leader_0(leader, |leader| delivery.proceed(leader)),
@@ -348,16 +348,16 @@ fn no_tiebreak(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     }
 }
 
-/// Like [`Leader::run_for_office`], but subject to [`Bug::NoTiebreak`].
-pub(crate) fn run_for_office(
+/// Like [`Leader::start_next_election`], but subject to [`Bug::NoTiebreak`].
+pub(crate) fn start_next_election(
     leader: &mut Leader,
     ctx: &ProtocolContext,
     output: &mut HandlerOutput,
 ) {
     if ctx.options.has_bug(Bug::NoTiebreak) {
-        as_leader_0(leader, |leader| leader.run_for_office(ctx, output));
+        as_leader_0(leader, |leader| leader.start_next_election(ctx, output));
     } else {
-        leader.run_for_office(ctx, output);
+        leader.start_next_election(ctx, output);
     }
 }
 

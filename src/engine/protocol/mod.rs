@@ -86,8 +86,8 @@ pub use configuration::Configuration;
 pub use context::{Cluster, Phase, ProtocolContext};
 pub use decisions::Decisions;
 pub use handler_branch::{
-    AcceptorBranch, ClientBranch, CollectionBranch, CommanderBranch, HandlerBranch, LeaderBranch,
-    ReplicaBranch, ScoutBranch,
+    AcceptorBranch, ClientBranch, CommanderBranch, GarbageCollectionBranch, HandlerBranch,
+    LeaderBranch, ReplicaBranch, ScoutBranch,
 };
 pub use invariant::Invariant;
 pub use message::{Message, MessageKind, PhaseRequest};
@@ -96,7 +96,7 @@ pub use options::{
     ProtocolOption, ProtocolOptions,
 };
 pub use process_id::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
-pub use quorum::{AcceptorSet, Quorum};
+pub use quorum::{AcceptorSet, QuorumTally};
 pub use role::{HandlerOutput, Role};
 pub use roles::acceptor::Acceptor;
 pub use roles::client::Client;

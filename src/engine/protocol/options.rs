@@ -22,27 +22,27 @@ options! {
     /// What a commander does with a p2b whose ballot is lower than its own.
     lower_p2b: OnLowerP2b = OnLowerP2b::Ignore;
     /// The number of the first slot. The default is 1.
-    first_slot: Slot = Slot(1), is_fixed: true;
+    first_slot: Slot = Slot(1), is_fixed_during_run: true;
     /// The paper's WINDOW: a replica proposes only for slots below `slot_out` + WINDOW. The default
     /// is 5.
     window: u32 = 5;
     /// What a leader does when it starts.
-    start: LeaderStart = LeaderStart::Idle, is_fixed: true;
+    start: LeaderStart = LeaderStart::Idle, is_fixed_during_run: true;
     /// Whether delivering adopted and preempted to a leader takes a step of its own.
     local: LocalDelivery = LocalDelivery::Instant;
     /// What a replica does with a request that it has already performed.
     duplicate_request: OnDuplicateRequest = OnDuplicateRequest::Propose;
     /// How many promises a scout needs. The default is a majority.
-    phase1_quorum: Option<u32> = None, is_fixed: true;
+    phase1_quorum: Option<u32> = None, is_fixed_during_run: true;
     /// How many votes a commander needs. The default is a majority.
-    phase2_quorum: Option<u32> = None, is_fixed: true;
+    phase2_quorum: Option<u32> = None, is_fixed_during_run: true;
     /// Whether an acceptor keeps only its last accepted pvalue in each slot (section 4.1).
     state_reduction: bool = false;
     /// Whether leaders and acceptors discard the slots that a majority of the replicas has
     /// performed (section 4.2).
     garbage_collection: bool = false;
     /// The fields in stable storage, which survive a crash.
-    stable: BTreeSet<StableField> = StableField::REQUIRED.into();
+    stable: BTreeSet<StableField> = StableField::MUST_SURVIVE_CRASH.into();
     /// The injected bugs. The default is none.
     bugs: BTreeSet<Bug> = BTreeSet::new();
 }
@@ -112,19 +112,19 @@ impl ProtocolOptions {
 
     /// Returns `true` if a bug is enabled, or a field that Paxos needs is missing from stable
     /// storage.
-    pub fn has_any_bug(&self) -> bool {
+    pub fn has_bug_or_unsafe_storage(&self) -> bool {
         !self.bugs.is_empty() || self.missing_stable_fields().next().is_some()
     }
 
     /// Returns `true` if `field` survives a crash: it is in stable storage, and no bug loses it.
     pub fn survives_crash(&self, field: StableField) -> bool {
-        let loses_field = |bug: &Bug| bug.volatile_fields().contains(&field);
+        let loses_field = |bug: &Bug| bug.fields_lost_in_crash().contains(&field);
         self.stable.contains(&field) && !self.bugs.iter().any(loses_field)
     }
 
     /// Returns the fields that correct Paxos keeps in stable storage, but [`Self::stable`] lacks.
     pub fn missing_stable_fields(&self) -> impl Iterator<Item = StableField> {
-        StableField::REQUIRED.into_iter().filter(|field| !self.stable.contains(field))
+        StableField::MUST_SURVIVE_CRASH.into_iter().filter(|field| !self.stable.contains(field))
     }
 }
 
@@ -132,7 +132,7 @@ impl ProtocolOptions {
 macro_rules! options {
     ($(
         $(#[doc = $help:literal])+
-        $name:ident: $type:ty = $default:expr $(, is_fixed: $is_fixed:literal)?;
+        $name:ident: $type:ty = $default:expr $(, is_fixed_during_run: $is_fixed:literal)?;
     )+) => {
         /// The variant of the protocol to run. The default is correct Paxos.
         #[derive(Clone, PartialEq, Eq, Hash, Debug, serde::Serialize, serde::Deserialize)]
@@ -149,7 +149,7 @@ macro_rules! options {
             /// All options, in declaration order.
             pub const ALL: &[Self] = &[$(Self {
                 name: stringify!($name),
-                is_fixed: false $(|| $is_fixed)?,
+                is_fixed_during_run: false $(|| $is_fixed)?,
                 doc: concat!($($help),+),
                 value_names: <$type>::NAMES,
                 value_docs: <$type>::DOCS,
@@ -227,7 +227,7 @@ pub struct ProtocolOption {
     /// The name of the field.
     pub name: &'static str,
     /// Whether the option can be set only before a run starts.
-    pub is_fixed: bool,
+    pub is_fixed_during_run: bool,
     doc: &'static str,
     value_names: &'static [&'static str],
     value_docs: &'static [&'static str],
@@ -237,8 +237,10 @@ pub struct ProtocolOption {
 
 impl ProtocolOption {
     /// Returns the options that have a few named values, and can change during a run.
-    pub fn selectable() -> impl Iterator<Item = &'static Self> + Clone {
-        Self::ALL.iter().filter(|option| !option.is_fixed && !option.value_names.is_empty())
+    pub fn selectable_during_run() -> impl Iterator<Item = &'static Self> + Clone {
+        Self::ALL
+            .iter()
+            .filter(|option| !option.is_fixed_during_run && !option.value_names.is_empty())
     }
 
     /// Returns one or two sentences that describe the option.

@@ -64,15 +64,15 @@ impl fmt::Debug for AcceptorSet {
 
 /// A count of replies toward a quorum: who is asked, how many must reply, and who has.
 ///
-/// [`super::ProtocolContext::quorum`] returns a `Quorum` in which nobody has replied yet.
+/// [`super::ProtocolContext::quorum`] returns a `QuorumTally` in which nobody has replied yet.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Quorum {
+pub struct QuorumTally {
     members: AcceptorSet,
     size: usize,
     replies: AcceptorSet,
 }
 
-impl Quorum {
+impl QuorumTally {
     /// Creates an empty tally that needs `size` replies from the `members`.
     pub const fn new(members: AcceptorSet, size: usize) -> Self {
         Self { members, size, replies: AcceptorSet(0) }
@@ -98,7 +98,7 @@ impl Quorum {
 
     /// Returns the tally after all members but `waitfor` have replied.
     #[must_use]
-    pub const fn waiting_for(self, waitfor: AcceptorSet) -> Self {
+    pub const fn with_replies_from_all_except(self, waitfor: AcceptorSet) -> Self {
         self.with_replies(AcceptorSet(!waitfor.0))
     }
 
@@ -113,7 +113,7 @@ impl Quorum {
     }
 
     /// Returns how many members need not reply. For a majority of `2f + 1`, that is `f`.
-    pub const fn spare(self) -> usize {
+    pub const fn spare_member_count(self) -> usize {
         self.members.count().saturating_sub(self.size)
     }
 
@@ -128,24 +128,24 @@ impl Quorum {
     }
 
     /// Returns the number of replies that are still needed.
-    pub const fn missing(self) -> usize {
+    pub const fn missing_reply_count(self) -> usize {
         self.size.saturating_sub(self.replies.count())
     }
 
     /// Returns `true` if enough members have replied. For a majority, this is the paper's
     /// `|waitfor| < |acceptors| / 2`.
     pub const fn is_reached(self) -> bool {
-        self.missing() == 0
+        self.missing_reply_count() == 0
     }
 
     /// Returns `true` if the quorum size is a bare majority of the members, such as 3 of 5.
-    pub const fn is_majority(self) -> bool {
+    pub const fn needs_bare_majority(self) -> bool {
         self.size == Self::majority(self.members).size
     }
 
     /// Returns the word for this quorum in a sentence: "majority" if it is one, or else "quorum".
     pub const fn noun(self) -> &'static str {
-        if self.is_majority() { "majority" } else { "quorum" }
+        if self.needs_bare_majority() { "majority" } else { "quorum" }
     }
 }
 
@@ -163,7 +163,7 @@ mod tests {
             let members: AcceptorSet = (0..count).map(AcceptorId).collect();
             for waiting in 0..=count {
                 let waitfor = members.filter(|id| id.0 < waiting);
-                let quorum = Quorum::majority(members).waiting_for(waitfor);
+                let quorum = QuorumTally::majority(members).with_replies_from_all_except(waitfor);
                 assert_eq!(quorum.is_reached(), 2 * waiting < count);
                 assert_eq!(quorum.waitfor(), waitfor);
             }
@@ -172,8 +172,9 @@ mod tests {
 
     #[test]
     fn only_members_count() {
-        let quorum = Quorum::majority(acceptors(&[1, 2, 98])).with_replies(acceptors(&[0, 98]));
+        let quorum =
+            QuorumTally::majority(acceptors(&[1, 2, 98])).with_replies(acceptors(&[0, 98]));
         assert_eq!(quorum.replies(), acceptors(&[98]));
-        assert_eq!(quorum.missing(), 1);
+        assert_eq!(quorum.missing_reply_count(), 1);
     }
 }

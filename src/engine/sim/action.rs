@@ -66,7 +66,7 @@ pub enum Action {
 pub enum ActionClass<'a> {
     /// A process acts without having received a message: it submits a command or starts an
     /// election, for example.
-    NewExchange(ProcessId),
+    ProcessInitiative(ProcessId),
     /// A process repeats requests that have not been answered.
     Retransmission(ProcessId),
     /// A leader pings the leaders that it monitors.
@@ -88,7 +88,7 @@ pub enum ActionClass<'a> {
     /// All links work again.
     NetworkRepair,
     /// No process, message or link is affected.
-    Bookkeeping,
+    OptionChangeOrWait,
 }
 
 impl Action {
@@ -101,7 +101,7 @@ impl Action {
     }
 
     /// Returns the command's name if this action proposes a command by name: `propose L0 1 A`.
-    pub(crate) const fn proposed_name(&self) -> Option<CommandName> {
+    pub(crate) const fn proposed_command_name(&self) -> Option<CommandName> {
         if let Self::Propose(proposal) = self
             && let CommandArgument::Named(name) = proposal.command
         {
@@ -136,13 +136,13 @@ impl Action {
     /// Returns the class of this action.
     pub fn class(&self) -> ActionClass<'_> {
         match *self {
-            Self::Submit(client, _) => ActionClass::NewExchange(client.into()),
+            Self::Submit(client, _) => ActionClass::ProcessInitiative(client.into()),
             Self::StartElection(leader)
             | Self::StartElectionWith(Ballot { leader, .. })
             | Self::Timeout(leader)
             | Self::ResendP1a(leader, _)
             | Self::Propose(DirectProposal { leader, .. }) => {
-                ActionClass::NewExchange(leader.into())
+                ActionClass::ProcessInitiative(leader.into())
             }
             Self::Resubmit(client, _) => ActionClass::Retransmission(client.into()),
             Self::Resend(process) => ActionClass::Retransmission(process),
@@ -155,7 +155,7 @@ impl Action {
             Self::Partition(_) => ActionClass::LinkCut,
             Self::Slow(machine) => ActionClass::Slowdown(machine),
             Self::Heal => ActionClass::NetworkRepair,
-            Self::SetOption(_) | Self::Wait => ActionClass::Bookkeeping,
+            Self::SetOption(_) | Self::Wait => ActionClass::OptionChangeOrWait,
         }
     }
 
@@ -191,7 +191,7 @@ impl Action {
 
     /// Returns this action, except that a wipe, which Paxos does not tolerate, becomes a restart.
     #[must_use]
-    pub(crate) fn to_tolerated(&self) -> Self {
+    pub(crate) fn with_wipe_as_restart(&self) -> Self {
         self.substitute_if_outside_fault_model().unwrap_or_else(|| self.clone())
     }
 
@@ -201,7 +201,7 @@ impl Action {
             ActionClass::Delivery(envelope)
             | ActionClass::Loss(envelope)
             | ActionClass::Duplication(envelope) => Some(envelope),
-            ActionClass::NewExchange(_)
+            ActionClass::ProcessInitiative(_)
             | ActionClass::Retransmission(_)
             | ActionClass::Ping(_)
             | ActionClass::Crash(_)
@@ -209,14 +209,16 @@ impl Action {
             | ActionClass::LinkCut
             | ActionClass::Slowdown(_)
             | ActionClass::NetworkRepair
-            | ActionClass::Bookkeeping => None,
+            | ActionClass::OptionChangeOrWait => None,
         }
     }
 
     /// Returns the processes that take a step, and whose state may therefore change.
     pub fn actors(&self) -> Vec<ProcessId> {
         match self.class() {
-            ActionClass::NewExchange(actor) | ActionClass::Retransmission(actor) => vec![actor],
+            ActionClass::ProcessInitiative(actor) | ActionClass::Retransmission(actor) => {
+                vec![actor]
+            }
             ActionClass::Ping(leader) => vec![leader.into()],
             ActionClass::Delivery(envelope) => vec![envelope.to],
             ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
@@ -227,7 +229,7 @@ impl Action {
             | ActionClass::LinkCut
             | ActionClass::Slowdown(_)
             | ActionClass::NetworkRepair
-            | ActionClass::Bookkeeping => Vec::new(),
+            | ActionClass::OptionChangeOrWait => Vec::new(),
         }
     }
 
@@ -317,7 +319,7 @@ impl ActionKind {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum OptionChange {
     /// Sets a [`ProtocolOption`] to this value.
-    Select(OptionValue),
+    SetValue(OptionValue),
     /// Sets [`ProtocolOptions::window`].
     Window(u32),
     /// Moves a field into or out of [`ProtocolOptions::stable`].
@@ -330,9 +332,9 @@ impl OptionChange {
     /// Returns the changes that turn `old` into `new`, except for options that are fixed when a run
     /// starts.
     pub fn between(old: &ProtocolOptions, new: &ProtocolOptions) -> Vec<Self> {
-        let mut changes: Vec<Self> = ProtocolOption::selectable()
+        let mut changes: Vec<Self> = ProtocolOption::selectable_during_run()
             .filter(|option| option.value_in(old) != option.value_in(new))
-            .filter_map(|option| option.value_in(new).map(Self::Select))
+            .filter_map(|option| option.value_in(new).map(Self::SetValue))
             .collect();
         changes.extend(SetChange::between(&old.bugs, &new.bugs).map(Self::Bugs));
         changes.extend(SetChange::between(&old.stable, &new.stable).map(Self::Stable));
@@ -345,7 +347,7 @@ impl OptionChange {
     /// Makes the change. The new value is not validated.
     pub fn apply_to(self, options: &mut ProtocolOptions) {
         match self {
-            Self::Select(value) => value.apply_to(options),
+            Self::SetValue(value) => value.apply_to(options),
             Self::Window(slots) => options.window = slots,
             Self::Stable(change) => change.apply_to(&mut options.stable),
             Self::Bugs(change) => change.apply_to(&mut options.bugs),
@@ -356,7 +358,7 @@ impl OptionChange {
 impl fmt::Display for OptionChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Select(value) => write!(f, "{} {value}", value.option().name),
+            Self::SetValue(value) => write!(f, "{} {value}", value.option().name),
             Self::Window(slots) => write!(f, "window {slots}"),
             Self::Stable(change) => write!(f, "stable {change}"),
             Self::Bugs(change) => write!(f, "bugs {change}"),

@@ -25,7 +25,7 @@ pub struct MessageCost {
     pub messages: u64,
     /// Message delays from the client's first request to the first response, or from the `p1a` to
     /// the ballot's adoption. `None` until then.
-    pub message_delays: Option<u32>,
+    pub message_delays_to_complete: Option<u32>,
     /// How many of a command's message delays its proposal spent waiting for an election.
     pub election_delays: u32,
     started_at: Option<u32>,
@@ -40,14 +40,14 @@ impl MessageCost {
     }
 
     fn record_adoption_time(&mut self, now: u32) {
-        if let (None, Some(proposed_at)) = (self.message_delays, self.proposed_at) {
+        if let (None, Some(proposed_at)) = (self.message_delays_to_complete, self.proposed_at) {
             self.election_delays = now.saturating_sub(proposed_at);
         }
     }
 
     fn record_finish_time(&mut self, now: u32) {
         let elapsed = now.saturating_sub(self.started_at.unwrap_or(0));
-        self.message_delays.get_or_insert(elapsed);
+        self.message_delays_to_complete.get_or_insert(elapsed);
     }
 }
 

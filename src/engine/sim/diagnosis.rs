@@ -12,7 +12,7 @@ use std::cmp::Reverse;
 use super::{Action, World};
 use crate::engine::protocol::{
     Ballot, ClientId, CommandId, Leader, LeaderId, OnDuplicateRequest, PValue, Phase, ProcessId,
-    Quorum, Replica, Slot,
+    QuorumTally, Replica, Slot,
 };
 
 /// A root wait: the last process in a chain of waiting processes, and the reply that it lacks.
@@ -46,9 +46,9 @@ pub enum AwaitedReply {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum WaitCause {
     /// A message is still on its way, or was lost. The action retransmits it.
-    Delayed(Action),
+    LateOrLost(Action),
     /// This leader is passive, but will time out and take over.
-    NoLeader(LeaderId),
+    AwaitingTakeoverBy(LeaderId),
     /// The leader is still repeating phase 2 for this many earlier slots. Only in timed mode.
     Reproposing(usize),
     /// The reply has to come from one of these processes. Each is down, or its link to the waiter
@@ -56,7 +56,7 @@ pub enum WaitCause {
     Unreachable(Vec<ProcessId>),
     /// This leader's commander has exited without a decision, although the leader is still active.
     /// This happens only with a bug, or with the option `lower_p2b: exit`.
-    Abandoned(LeaderId),
+    CommanderExited(LeaderId),
     /// This replica has performed the command, and won't respond again (the paper's Figure 1).
     AlreadyResponded(ProcessId),
 }
@@ -130,11 +130,11 @@ impl WaitForReply {
 
     const fn ended_by(&self) -> EndedBy {
         match self.cause {
-            WaitCause::Delayed(Action::Resubmit(..)) => EndedBy::ClientRetry,
-            WaitCause::Delayed(_) | WaitCause::Reproposing(_) => EndedBy::Retransmission,
-            WaitCause::NoLeader(_) => EndedBy::Election,
+            WaitCause::LateOrLost(Action::Resubmit(..)) => EndedBy::ClientRetry,
+            WaitCause::LateOrLost(_) | WaitCause::Reproposing(_) => EndedBy::Retransmission,
+            WaitCause::AwaitingTakeoverBy(_) => EndedBy::Election,
             WaitCause::Unreachable(_)
-            | WaitCause::Abandoned(_)
+            | WaitCause::CommanderExited(_)
             | WaitCause::AlreadyResponded(_) => EndedBy::Intervention,
         }
     }
@@ -182,7 +182,7 @@ pub(super) fn root_waits_of_client(
         if is_performed && responds_once {
             wait(WaitCause::AlreadyResponded(replica.id.into()))
         } else if is_performed || !replica.proposals.contains_key(&replica.slot_out) {
-            wait(WaitCause::Delayed(Action::Resubmit(client, command)))
+            wait(WaitCause::LateOrLost(Action::Resubmit(client, command)))
         } else {
             root_wait_of_replica(world, replica)
         }
@@ -223,7 +223,7 @@ fn root_waits_of_leaders_and_replicas(world: &World) -> impl Iterator<Item = Wai
 fn root_wait_of_replica(world: &World, replica: &Replica) -> WaitForReply {
     let slot = replica.slot_out;
     let wait = |cause| WaitForReply::new(replica.id, AwaitedReply::Decision(slot), cause);
-    let resend = wait(WaitCause::Delayed(Action::Resend(replica.id.into())));
+    let resend = wait(WaitCause::LateOrLost(Action::Resend(replica.id.into())));
     let decision_holders = processes_that_know_decision(world, slot);
     if decision_holders.iter().any(|&id| world.can_reach(replica.id, id)) {
         return resend;
@@ -241,12 +241,12 @@ fn root_wait_of_replica(world: &World, replica: &Replica) -> WaitForReply {
         let leader = world.leader_state(id);
         if !leader.is_active_or_campaigning() {
             let will_time_out = world.rival_replying_to_pings(id).is_none();
-            return will_time_out.then(|| wait(WaitCause::NoLeader(id)));
+            return will_time_out.then(|| wait(WaitCause::AwaitingTakeoverBy(id)));
         }
         if leader.needs_proposal_for(world.context(), slot) {
             return Some(resend.clone());
         }
-        wait_of_leader(world, leader, slot).or_else(|| Some(wait(WaitCause::Abandoned(id))))
+        wait_of_leader(world, leader, slot).or_else(|| Some(wait(WaitCause::CommanderExited(id))))
     };
     let unreachable = unreachable.into_iter().map(ProcessId::from).collect();
     quickest_of(reachable.iter().filter_map(wait_via))
@@ -292,15 +292,15 @@ fn wait_of_commander(world: &World, leader: &Leader, pvalue: PValue) -> Option<W
         .then(|| WaitForReply::new(leader.id, AwaitedReply::Votes(pvalue), cause))
 }
 
-fn cause_of_missing_replies(world: &World, leader: LeaderId, quorum: Quorum) -> WaitCause {
+fn cause_of_missing_replies(world: &World, leader: LeaderId, quorum: QuorumTally) -> WaitCause {
     let waitfor = quorum.waitfor();
     let unreachable = waitfor.filter(|acceptor| !world.can_reach(leader, acceptor));
     // A bug that was just enabled may have shrunk the quorum so far that the replies already
     // received suffice. The leader still needs one more reply, because only then does it check the
     // quorum again.
     let can_get_reply = unreachable != waitfor;
-    if can_get_reply && quorum.waiting_for(unreachable).is_reached() {
-        return WaitCause::Delayed(Action::Resend(leader.into()));
+    if can_get_reply && quorum.with_replies_from_all_except(unreachable).is_reached() {
+        return WaitCause::LateOrLost(Action::Resend(leader.into()));
     }
     WaitCause::Unreachable(unreachable.iter().map(ProcessId::from).collect())
 }

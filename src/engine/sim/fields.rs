@@ -120,7 +120,7 @@ impl FieldReader {
     }
 
     fn list_by_slot(self, commands: &SharedMap<Slot, CommandId>) -> FieldValue {
-        self.list(commands.iter().map(|(slot, command)| FieldValue::InSlot(*slot, *command)))
+        self.list(commands.iter().map(|(slot, command)| FieldValue::CommandInSlot(*slot, *command)))
     }
 
     fn list(
@@ -227,7 +227,7 @@ pub enum FieldValue {
     /// A pvalue.
     PValue(PValue),
     /// A proposal or a decision.
-    InSlot(Slot, CommandId),
+    CommandInSlot(Slot, CommandId),
     /// A command with its result.
     Response(CommandId, OpResult),
     /// A key of a replica's state, with its value.
@@ -263,7 +263,7 @@ impl Notation {
             FieldValue::Command(command) => self.command(*command),
             FieldValue::Text(text) => text.clone(),
             FieldValue::PValue(pvalue) => self.pvalue(*pvalue),
-            FieldValue::InSlot(slot, command) => {
+            FieldValue::CommandInSlot(slot, command) => {
                 self.tuple(&[slot.to_string(), self.command(*command)])
             }
             FieldValue::Response(command, result) => {

@@ -11,7 +11,7 @@ use super::{Envelope, Event, World};
 use crate::engine::protocol::{
     AcceptorBranch, AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration,
     HandlerBranch, LeaderBranch, Message, MessageKind, PValue, Phase, ProcessId, ProtocolContext,
-    Quorum, SharedMap, SharedSet, Slot,
+    QuorumTally, SharedMap, SharedSet, Slot,
 };
 
 /// Everything that was accepted, promised, proposed to acceptors and decided in a run.
@@ -20,9 +20,9 @@ use crate::engine::protocol::{
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct History {
     /// The phase 2 quorum of the initial configuration (set of acceptors).
-    initial_quorum: Quorum,
+    initial_quorum: QuorumTally,
     /// The phase 2 quorum of each later configuration that a proposal has named.
-    later_quorums: SharedMap<Configuration, Quorum>,
+    later_quorums: SharedMap<Configuration, QuorumTally>,
     /// The acceptors that have accepted each pvalue.
     votes: SharedMap<PValue, AcceptorSet>,
     /// The number of commanders spawned for each pvalue.
@@ -173,18 +173,18 @@ impl History {
 
     /// Returns the quorum that chooses a command for `slot`, in the configuration to which replicas
     /// have assigned that slot.
-    pub(crate) fn quorum_for_slot(&self, slot: Slot) -> Quorum {
+    pub(crate) fn quorum_for_slot(&self, slot: Slot) -> QuorumTally {
         self.quorum_of(self.configurations_for_slot(slot).next().unwrap_or_default())
     }
 
-    fn quorum_of(&self, configuration: Configuration) -> Quorum {
+    fn quorum_of(&self, configuration: Configuration) -> QuorumTally {
         let later = self.later_quorums.get(&configuration);
         later.copied().unwrap_or(self.initial_quorum)
     }
 
     /// Returns `true` if the votes of `voters` choose a command for `slot`.
     fn includes_quorum(&self, voters: AcceptorSet, slot: Slot) -> bool {
-        let is_reached = |quorum: Quorum| quorum.with_replies(voters).is_reached();
+        let is_reached = |quorum: QuorumTally| quorum.with_replies(voters).is_reached();
         if self.later_quorums.is_empty() {
             return is_reached(self.initial_quorum);
         }
@@ -273,7 +273,7 @@ impl History {
     }
 
     /// Returns the highest of [`Self::used_slots`], in logarithmic time.
-    pub fn last_slot(&self) -> Option<Slot> {
+    pub fn last_used_slot(&self) -> Option<Slot> {
         let with_commander = self.commander_counts.last_key_value().map(|(pvalue, _)| pvalue.slot);
         let decided = self.decided_commands.last().map(|(slot, _)| *slot);
         with_commander.max(self.last_voted_slot()).max(decided)

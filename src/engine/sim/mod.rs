@@ -61,6 +61,6 @@ pub use timed::{
     ParseTimingError, PlotQuantity, Simulation, TimeAxisMark, TimingSetting, TimingSettings,
 };
 pub use when_idle::{CommandSubmissionMode, ElectionReason, next_client_request};
-pub(crate) use when_idle::{recovery_action, takeover_action};
+pub(crate) use when_idle::{action_when_nothing_is_deliverable, election_step_if_leaderless};
 pub(crate) use world::MAX_ROUND;
 pub use world::{AcceptorStatus, MembershipChange, NotEnabled, World};

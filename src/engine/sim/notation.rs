@@ -38,7 +38,7 @@ pub struct Notation {
     pub detail: Detail,
     /// Whether commands' names get invisible [marks](Self::COMMAND_MARKS), by which the screen
     /// colors them.
-    pub marks_commands: bool,
+    pub colors_command_names: bool,
 }
 
 impl Notation {
@@ -50,7 +50,7 @@ impl Notation {
     pub const END_MARK: char = '\u{2060}';
 
     /// The notation of the action language, which `Display` uses.
-    pub const EXACT: Self = Self { detail: Detail::Exact, marks_commands: false };
+    pub const EXACT: Self = Self { detail: Detail::Exact, colors_command_names: false };
 
     /// Returns `true` for the characters around a marked name.
     pub fn is_mark(char: char) -> bool {
@@ -61,9 +61,9 @@ impl Notation {
     pub fn command(self, command: CommandId) -> String {
         let mark = Self::COMMAND_MARKS[command.index() % Self::COMMAND_MARKS.len()];
         let mut name = String::new();
-        name.extend(self.marks_commands.then_some(mark));
+        name.extend(self.colors_command_names.then_some(mark));
         name += command.name().as_str();
-        name.extend(self.marks_commands.then_some(Self::END_MARK));
+        name.extend(self.colors_command_names.then_some(Self::END_MARK));
         name
     }
 
@@ -79,12 +79,12 @@ impl Notation {
             Detail::Full => 2,
             Detail::Compact | Detail::Minimal => 1,
         };
-        self.message_listing(message, max_pvalues)
+        self.message_with_max_pvalues(message, max_pvalues)
     }
 
     /// Like [`Self::message`], but lists up to `max_pvalues` pvalues. If the message has more, only
     /// their number is written.
-    pub fn message_listing(self, message: &Message, max_pvalues: usize) -> String {
+    pub fn message_with_max_pvalues(self, message: &Message, max_pvalues: usize) -> String {
         let kind = message.kind();
         let mut arguments = self.arguments(message, max_pvalues);
         match (self.detail, message) {
@@ -112,7 +112,7 @@ impl Notation {
                 arguments.extend((*gc_slot > Slot(0)).then(|| format!("gc {gc_slot}")));
                 format!("{}({})", message.kind(), self.join(&arguments))
             }
-            _ => self.message_listing(message, 0),
+            _ => self.message_with_max_pvalues(message, 0),
         }
     }
 

@@ -87,7 +87,7 @@ impl Partition {
 
     /// Returns the corresponding partition of another `cluster`. `counterpart` maps each machine of
     /// `cluster` to the machine whose cut links it inherits. Returns `None` if no cut link remains.
-    pub(crate) fn extended_to(
+    pub(crate) fn mapped_to_cluster(
         &self,
         cluster: Cluster,
         counterpart: impl Fn(Machine) -> Machine,

@@ -15,7 +15,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::{BallotNum, History, Machine, ParseNameError, SetupError, State, World};
 use crate::engine::protocol::{
     AcceptorId, Ballot, CommandId, CommandName, LeaderId, Message, MessageKind, PValue, ProcessId,
-    Quorum, ReplicaId, SharedMap, Slot,
+    QuorumTally, ReplicaId, SharedMap, Slot,
 };
 
 /// The name and parameters of a kind of predicate, for help texts.
@@ -221,9 +221,9 @@ pub type LastVotes<B> = BTreeMap<AcceptorId, Option<(B, CommandName)>>;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum AskedVotes {
     /// The ballots are whole numbers that name no leader, as in Lamport's Paxos.
-    Whole(LastVotes<u32>),
+    WithWholeNumberBallots(LastVotes<u32>),
     /// The ballots are those of the paper: `round.leader`.
-    Dotted(LastVotes<Ballot>),
+    WithDottedBallots(LastVotes<Ballot>),
 }
 
 /// A goal for the model checker: the last vote that each acceptor of a cluster should hold.
@@ -240,12 +240,12 @@ pub struct HighestPValues {
 impl HighestPValues {
     /// Returns `true` if the acceptors of `world` hold these votes.
     pub fn holds_in(&self, world: &World) -> bool {
-        self.holds_where(world, |_| true)
+        self.holds_for_ballots(world, |_| true)
     }
 
     /// Like [`Self::holds_in`], but skips an acceptor if `is_checked` rejects the ballot that it
     /// should hold.
-    pub(crate) fn holds_where(
+    pub(crate) fn holds_for_ballots(
         &self,
         world: &World,
         is_checked: impl Fn(Option<Ballot>) -> bool,
@@ -277,7 +277,7 @@ impl HighestPValues {
 
     /// Returns a vote that a whole `quorum` of the acceptors should hold. `slot` is as in
     /// [`Self::votes`].
-    pub(crate) fn vote_shared_by(&self, quorum: Quorum, slot: Slot) -> Option<PValue> {
+    pub(crate) fn vote_shared_by(&self, quorum: QuorumTally, slot: Slot) -> Option<PValue> {
         self.votes(slot)
             .into_iter()
             .map(|(vote, _)| vote)
@@ -292,7 +292,7 @@ impl HighestPValues {
     }
 
     /// Returns a command that an acceptor should hold with `ballot`, if there is one.
-    pub(crate) fn command_in(&self, ballot: Ballot) -> Option<CommandId> {
+    pub(crate) fn command_in_ballot(&self, ballot: Ballot) -> Option<CommandId> {
         self.by_acceptor
             .values()
             .flatten()
@@ -485,7 +485,7 @@ mod tests {
     fn matching_ignores_spacing_and_brackets() {
         let ballot = Ballot { seqnum: 0, leader: LeaderId(1) };
         let message = Message::P2a {
-            pvalue: PValue { ballot, slot: Slot(1), command: CommandId::lettered(0) },
+            pvalue: PValue { ballot, slot: Slot(1), command: CommandId::with_default_name(0) },
         };
         let matches =
             |text: &str| text.parse::<MessagePattern>().map(|pattern| pattern.matches(&message));

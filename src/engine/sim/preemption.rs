@@ -125,7 +125,7 @@ impl TakeoverGoal {
             .iter()
             .filter(|&acceptor| world.can_reach(self.rival, acceptor))
             .partition(|&acceptor| world.promised_ballot(acceptor) > Some(ballot));
-        let can_win = willing.len() >= scout.quorum(world.context()).missing();
+        let can_win = willing.len() >= scout.quorum(world.context()).missing_reply_count();
         let acceptor = if ballot > self.ballot && can_win {
             // Prefer an acceptor that will go on to reject the target: first one whose reply the
             // target is waiting for, and then one that the target's next `p2a` would go to.

@@ -86,7 +86,7 @@ impl State {
     /// Sets the workload: the requests that the model checker may still submit.
     #[must_use]
     pub fn with_workload(mut self, requests: Vec<ClientRequest>) -> Self {
-        (self.world.workload, self.world.requests_issued) = (Arc::new(requests), 0);
+        (self.world.workload, self.world.next_workload_index) = (Arc::new(requests), 0);
         self
     }
 
@@ -110,14 +110,14 @@ impl Step {
     /// is the same as this one, or is impossible.
     pub fn replay_without_bugs(&self) -> Option<Self> {
         let (world, action) = (&self.before.world, &self.action);
-        if !world.step_deviates(action, &self.events, &self.after.world) {
+        if !world.step_deviates_from_correct_paxos(action, &self.events, &self.after.world) {
             return None;
         }
         let before = State {
             world: world.with_correct_paxos_options(),
             monitor: Arc::clone(&self.before.monitor),
         };
-        before.step(action.to_tolerated()).ok()
+        before.step(action.with_wipe_as_restart()).ok()
     }
 
     /// Returns the handler branches that ran, in order.
@@ -145,12 +145,12 @@ impl Step {
 
     /// Returns `true` if a leader reacts to its preemption with another election, as in the paper's
     /// Figure 7.
-    pub fn retries_at_once(&self) -> bool {
+    pub fn starts_election_on_preemption(&self) -> bool {
         matches!(self.action, Action::Deliver(_)) && self.started_election_ballot().is_some()
     }
 
     /// Returns `true` if an acceptor rejects a p2a only because it has not adopted that ballot yet.
-    pub fn rejects_higher_p2a(&self) -> bool {
+    pub fn rejects_p2a_of_unadopted_ballot(&self) -> bool {
         self.sent_messages().any(|sent| {
             matches!(
                 sent.message,

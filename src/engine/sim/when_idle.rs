@@ -14,7 +14,7 @@ use crate::engine::protocol::{ClientId, Leader, LeaderId, P2aRule, Phase};
 ///
 /// Returns `None` if there is nothing left to do, or if every wait
 /// [needs intervention](WaitForReply::needs_intervention).
-pub(crate) fn recovery_action(
+pub(crate) fn action_when_nothing_is_deliverable(
     world: &World,
     submission_mode: CommandSubmissionMode,
     leader_that_just_pinged: Option<LeaderId>,
@@ -23,11 +23,11 @@ pub(crate) fn recovery_action(
         return Some(action);
     }
     let retry_or_election = match WaitForReply::quickest_to_end(world).map(|wait| wait.cause) {
-        Some(WaitCause::Delayed(retry)) => Some(retry),
-        Some(WaitCause::NoLeader(leader)) => {
+        Some(WaitCause::LateOrLost(retry)) => Some(retry),
+        Some(WaitCause::AwaitingTakeoverBy(leader)) => {
             Some(next_action_toward_election(world, leader, leader_that_just_pinged))
         }
-        _ => takeover_action(world, leader_that_just_pinged),
+        _ => election_step_if_leaderless(world, leader_that_just_pinged),
     };
     if retry_or_election.is_some() {
         return retry_or_election;
@@ -36,11 +36,11 @@ pub(crate) fn recovery_action(
         return None;
     }
     let client = clients_in_turn_order(world).find(|&client| can_submit(world, client))?;
-    Some(Action::Submit(client, world.next_op()))
+    Some(Action::Submit(client, world.next_default_op()))
 }
 
 /// Returns the next step toward an election, or `None` if there is no [`next_candidate`].
-pub(crate) fn takeover_action(
+pub(crate) fn election_step_if_leaderless(
     world: &World,
     leader_that_just_pinged: Option<LeaderId>,
 ) -> Option<Action> {
@@ -156,7 +156,7 @@ pub enum CommandSubmissionMode {
 pub fn next_client_request(world: &World) -> Option<ClientRequest> {
     let running = clients_in_turn_order(world).filter(|&client| world.is_up(client.into()));
     let client = running.min_by_key(|&client| !can_submit(world, client))?;
-    let op = world.next_op();
+    let op = world.next_default_op();
     Some(ClientRequest { client, op })
 }
 

@@ -342,7 +342,7 @@ fn parse_partition_group(
 
 /// Parses the arguments of `option`: the name of an option and its new value.
 fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionError> {
-    let changeable = ProtocolOption::ALL.iter().filter(|option| !option.is_fixed);
+    let changeable = ProtocolOption::ALL.iter().filter(|option| !option.is_fixed_during_run);
     let names = changeable.map(|option| option.name);
     let name = lexer.expect_token(&format!("an option: {}", format_alternatives(names.clone())))?;
     let Some(option) = ProtocolOption::ALL.iter().find(|option| option.name == name) else {
@@ -350,7 +350,7 @@ fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionErro
     };
     let expected = format!("the new value of `{}`", option.name);
     match option.name {
-        fixed if option.is_fixed => Err(ActionError::new(format!(
+        fixed if option.is_fixed_during_run => Err(ActionError::new(format!(
             "`{fixed}` cannot change during a run; set it in the scenario's `options`"
         ))),
         "window" => parse_window(lexer, &expected).map(OptionChange::Window),
@@ -358,7 +358,7 @@ fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionErro
             parse_addition_or_removal(lexer, &expected, StableField::ALL).map(OptionChange::Stable)
         }
         "bugs" => parse_addition_or_removal(lexer, &expected, Bug::ALL).map(OptionChange::Bugs),
-        _ => parse_one_of(lexer, &expected, option.values()).map(OptionChange::Select),
+        _ => parse_one_of(lexer, &expected, option.values()).map(OptionChange::SetValue),
     }
 }
 

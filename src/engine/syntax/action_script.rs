@@ -53,7 +53,7 @@ pub fn parse_typed_actions(text: &str, world: &World) -> Result<Vec<Action>, Act
     let actions = parse_actions(text, world)?;
     let mut world = world.clone();
     for action in &actions {
-        if let Some(name) = action.proposed_name() {
+        if let Some(name) = action.proposed_command_name() {
             reject_miscapitalized_command(name, world.context())?;
         }
         world.apply(action).map_err(ActionError::new)?;

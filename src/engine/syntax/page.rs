@@ -50,7 +50,7 @@ pub struct Page {
     pub expect: Vec<LessonText>,
     /// A simulation on a virtual clock, which is shown after the rest of the page.
     #[serde(rename = "timed")]
-    pub timed: Option<TimedSpec>,
+    pub timed_simulation: Option<TimedSpec>,
     /// Whether pressing Enter on this page opens the pseudocode of all roles.
     #[serde(default)]
     pub lists_pseudocode: bool,

@@ -74,10 +74,10 @@ pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ActionError>
     if dotted.len() == votes.len() {
         reject_likely_typos(&dotted, state)
             .map_err(|error| ActionError::new(format!("{error}. {HOW_TO_START_AFRESH}")))?;
-        return Ok(AskedVotes::Dotted(dotted));
+        return Ok(AskedVotes::WithDottedBallots(dotted));
     }
     if whole.len() == votes.len() {
-        return Ok(AskedVotes::Whole(whole));
+        return Ok(AskedVotes::WithWholeNumberBallots(whole));
     }
     let problem = "the question mixes two kinds of ballot. Write all of them as whole numbers to ask \
         about a fresh start, or all of them as round.leader to ask about this run";
@@ -95,7 +95,7 @@ fn reject_likely_typos(votes: &LastVotes<Ballot>, state: &State) -> Result<(), A
             state.world.check_exists(ballot.leader).map_err(ActionError::new)?;
         }
         // With the injected bug `NoTiebreak`, all leaders share the ballots of L0.
-        let effective = context.effective_ballot(ballot);
+        let effective = context.ballot_subject_to_bugs(ballot);
         if effective != ballot && state.history().scout_count_for_ballot(ballot) == 0 {
             return Err(ActionError::new(format!(
                 "with this bug, there is no ballot {ballot}: every leader uses {effective}"
@@ -108,7 +108,7 @@ fn reject_likely_typos(votes: &LastVotes<Ballot>, state: &State) -> Result<(), A
 }
 
 /// Returns `true` if `text` begins with `reach` and an acceptor, or with an acceptor and its vote.
-pub fn resembles_reach(text: &str) -> bool {
+pub fn resembles_reach_query(text: &str) -> bool {
     let is_vote = |word| means_no_vote(word) || parse_ballot(word).is_ok();
     split_into_words(text).next_tuple().is_some_and(|(first, second)| {
         first.eq_ignore_ascii_case("reach") && is_acceptor(second)
@@ -117,7 +117,7 @@ pub fn resembles_reach(text: &str) -> bool {
 }
 
 /// Returns an example that is valid in `cluster`, such as `reach A0 1.0 A, A1 2.1 B, A2 3.0 A`.
-pub fn reach_example(cluster: Cluster) -> String {
+pub fn example_reach_query(cluster: Cluster) -> String {
     let parts = (0..cluster.acceptors.min(3)).map(|index| {
         let (round, leader) = (index + 1, index % cluster.leaders);
         let command = ["A", "B"][usize::from(index % 2)];

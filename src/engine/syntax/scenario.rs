@@ -52,7 +52,7 @@ pub struct Scenario {
     pub captions: Vec<Caption>,
     /// The step that was on screen when the run was saved.
     #[serde(rename = "at", default, skip_serializing_if = "is_default")]
-    pub at: Option<RunPosition>,
+    pub saved_position: Option<RunPosition>,
     /// The settings of the virtual clock at the saved position, such as `delay=100`. An empty list
     /// turns the clock off. With `None`, timestamps in the actions decide whether the clock is on.
     #[serde(default, skip_serializing_if = "is_default")]
@@ -61,7 +61,7 @@ pub struct Scenario {
     #[serde(default, skip_serializing_if = "is_default")]
     pub autosave: Option<Box<Autosave>>,
 
-    // The long lists come last, so that `parse_head` can stop here.
+    // The long lists come last, so that `parse_summary_fields` can stop here.
     /// The actions of the main run. `Arc` avoids copying each line on every autosave.
     #[serde(default, skip_serializing_if = "is_default")]
     pub actions: Vec<Arc<str>>,
@@ -93,7 +93,7 @@ pub struct Autosave {
     /// Whether [`Scenario::names`] has a gap, as in A and C, because the run was replayed in a
     /// smaller cluster, which left out B. Resetting the run then discards the names.
     #[serde(rename = "skips_names", skip_serializing_if = "is_default")]
-    pub skips_names: bool,
+    pub has_gap_in_command_names: bool,
     /// `None` if the run began in the sandbox, the app's mode for free play.
     #[serde(skip_serializing_if = "is_default")]
     pub experiment: Option<SavedExperiment>,
@@ -131,10 +131,10 @@ pub struct SavedFrame {
     /// The number of the page's first step. It can differ from the number in the lesson if the
     /// experiment was replayed in another cluster. `None` means that it is the same.
     #[serde(rename = "first_step", default)]
-    pub first_step: Option<u32>,
+    pub first_step_of_page: Option<u32>,
     /// Whether the experiment is now drawn like the sandbox, and no longer like the lesson's page.
     #[serde(rename = "has_left_picture", default, skip_serializing_if = "is_default")]
-    pub has_left_picture: bool,
+    pub uses_sandbox_layout: bool,
 }
 
 /// A run that forks from an earlier one.
@@ -143,10 +143,10 @@ pub struct SavedFrame {
 pub struct Branch {
     /// The number of the parent run.
     #[serde(rename = "run")]
-    pub run: usize,
+    pub parent_run: usize,
     /// The last step shared with the parent, counted from the start of the main run.
     #[serde(rename = "after")]
-    pub after: u32,
+    pub fork_step: u32,
     /// A one-line name, or an empty string.
     #[serde(default)]
     pub title: String,
@@ -209,7 +209,7 @@ impl Scenario {
     /// # Errors
     ///
     /// Returns a [`FileError`] if the part that is read is malformed.
-    pub fn parse_head(file: &str, text: &str) -> Result<Self, FileError> {
+    pub fn parse_summary_fields(file: &str, text: &str) -> Result<Self, FileError> {
         // RON can't stop in the middle of a struct, so the text is cut instead.
         let long_lists = ["\n    actions: [", "\n    branches: ["];
         let head = long_lists.iter().find_map(|start| text.split_once(start));

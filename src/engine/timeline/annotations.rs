@@ -53,7 +53,7 @@ impl RunTree {
     }
 
     /// Returns `true` if the last step, or its undo group, is the start of a named branch.
-    pub fn has_just_branched(&self) -> bool {
+    pub fn is_at_start_of_named_branch(&self) -> bool {
         let start = self
             .nodes
             .ancestors(self.current_node_id())

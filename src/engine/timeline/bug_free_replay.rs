@@ -26,8 +26,8 @@ impl BugFreeReplayPlan {
     pub fn new(incorrect_run: &RunTree) -> Option<Self> {
         let (incorrect_node, incorrect_step) = incorrect_run
             .past_steps_newest_first()
-            .take_while(|(_, step)| step.after.monitor.has_deviated())
-            .find(|(_, step)| !step.before.monitor.has_deviated())?;
+            .take_while(|(_, step)| step.after.monitor.has_deviated_from_correct_paxos())
+            .find(|(_, step)| !step.before.monitor.has_deviated_from_correct_paxos())?;
         let mut run = incorrect_run.clone();
         run.jump(incorrect_node);
         run.back();
@@ -43,7 +43,7 @@ impl BugFreeReplayPlan {
         }
         run.clear_redo();
         // Correct Paxos never loses stable storage, so a disk wipe becomes a plain restart.
-        let mut actions = vec![incorrect_step.action.to_tolerated()];
+        let mut actions = vec![incorrect_step.action.with_wipe_as_restart()];
         if let Action::Crash(machine) = incorrect_step.action {
             // Only a restart shows what survived the crash.
             actions.push(Action::Restart(machine));
@@ -78,5 +78,6 @@ fn deviates_with_only(bug: Bug, step: &Step) -> bool {
     }
     let mut after = before.clone();
     let events = after.apply(&step.action);
-    events.is_ok_and(|events| before.step_deviates(&step.action, &events, &after))
+    events
+        .is_ok_and(|events| before.step_deviates_from_correct_paxos(&step.action, &events, &after))
 }

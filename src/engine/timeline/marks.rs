@@ -36,14 +36,14 @@ pub(super) fn marks_of(number: u32, step: &Step) -> impl Iterator<Item = Timelin
             was_up.then_some(MarkKind::Crash(machine))
         }
         ActionClass::LinkCut | ActionClass::Slowdown(_) => Some(MarkKind::NetworkFault),
-        ActionClass::NewExchange(_)
+        ActionClass::ProcessInitiative(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_)
         | ActionClass::Delivery(_)
         | ActionClass::Loss(_)
         | ActionClass::Duplication(_)
         | ActionClass::NetworkRepair
-        | ActionClass::Bookkeeping => None,
+        | ActionClass::OptionChangeOrWait => None,
     };
     let monitor = &step.after.monitor;
     let election = step.started_election_ballot().map(MarkKind::Election);

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use imbl::OrdMap;
 
 use super::digits::Digits;
-use super::rows::Rows;
+use super::rows::LabelRows;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Envelope, Step, World};
 
@@ -31,7 +31,7 @@ pub(super) struct MessageQueue {
     /// Each message's *digit*: the key from 1 to 9 that the user presses to deliver it.
     pub(super) digits: Digits,
     /// The row on screen of each message that has a digit.
-    pub(super) rows: Rows,
+    pub(super) rows: LabelRows,
 }
 
 /// The classes of links, in the order in which their messages are delivered.
@@ -132,6 +132,6 @@ impl MessageQueue {
             .filter(|envelope| is_shown(envelope) && !world.is_held(envelope));
         self.digits = Digits::default();
         self.digits.update(deliverable.map(|envelope| (envelope, true)).collect());
-        self.rows = Rows::default().updated_for(&self.digits);
+        self.rows = LabelRows::default().updated_for(&self.digits);
     }
 }

@@ -25,7 +25,7 @@ use super::run_tree::RunTree;
 use super::templates::Templates;
 use crate::engine::protocol::{
     AcceptorId, Ballot, Cluster, CommandName, Message, MessageKind, PhaseRequest, ProcessId,
-    Quorum, Slot,
+    QuorumTally, Slot,
 };
 use crate::engine::sim::{Action, Envelope, Setup, SetupError, Step, World};
 
@@ -39,9 +39,9 @@ pub struct Replay {
     pub plan: Plan,
     /// For each step of the original, the length of the new run just before that step was replayed.
     /// Skipped steps have an entry too. The list ends where the replay stopped.
-    pub steps_before: Vec<u32>,
+    pub length_before_each_step: Vec<u32>,
     /// The processes that no longer exist, and whose steps were therefore left out.
-    pub left_out: BTreeSet<ProcessId>,
+    pub removed_processes: BTreeSet<ProcessId>,
     /// A quorum that a leader is still waiting for at the end of `run`, in one of two cases:
     ///
     /// - The original reached this quorum, but the replay has not.
@@ -54,14 +54,14 @@ pub struct Replay {
 #[derive(Clone, Copy, Debug)]
 pub struct MissingQuorum {
     /// The scout or commander that needs more replies.
-    pub round_trip: RoundTrip,
+    pub phase_instance: PhaseInstance,
     /// The replies that the leader has, and the number that it needs.
-    pub quorum: Quorum,
+    pub quorum: QuorumTally,
 }
 
 /// Identifies the work of one scout or commander: phase 1 of a ballot, or phase 2 for one slot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct RoundTrip {
+pub struct PhaseInstance {
     /// The ballot of the scout or commander.
     pub ballot: Ballot,
     /// The slot of a commander, or `None` in phase 1.
@@ -73,7 +73,7 @@ pub struct RoundTrip {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct MessageKey {
     acceptor: AcceptorId,
-    round_trip: RoundTrip,
+    phase_instance: PhaseInstance,
     kind: MessageKind,
 }
 
@@ -88,19 +88,19 @@ impl Replay {
         let setup =
             &Setup { names: preserved_command_names(original, setup.cluster), ..setup.clone() };
         let replay = Self::attempt(original, setup, true)?;
-        if replay.reaches_step(original.branch_length()) {
+        if replay.reaches_step(original.length_including_undone()) {
             return Ok(replay);
         }
         // Try again, this time dropping no messages of the added processes. With four acceptors, a
         // quorum is three, so a leader that loses its message to A2 can't also afford to lose the
         // message to its imitator A3.
         let with_fewer_drops = Self::attempt(original, setup, false)?;
-        Ok(max_by_key(with_fewer_drops, replay, |attempt| attempt.steps_before.len()))
+        Ok(max_by_key(with_fewer_drops, replay, |attempt| attempt.length_before_each_step.len()))
     }
 
     /// Returns `true` unless the replay has stopped before step `number` of the original.
     pub fn reaches_step(&self, number: u32) -> bool {
-        self.steps_before.len() >= number as usize
+        self.length_before_each_step.len() >= number as usize
     }
 
     fn attempt(
@@ -118,8 +118,8 @@ impl Replay {
             replay: Self {
                 run: RunTree::new(setup.clone())?,
                 plan: Plan::default(),
-                steps_before: Vec::new(),
-                left_out: BTreeSet::new(),
+                length_before_each_step: Vec::new(),
+                removed_processes: BTreeSet::new(),
                 missing_quorum: None,
             },
             templates: Templates::new(original.setup().cluster, setup.cluster, &steps),
@@ -148,7 +148,7 @@ fn preserved_command_names(original: &RunTree, cluster: Cluster) -> Vec<CommandN
         return original.setup().names.clone();
     }
     // A step such as `propose L0 1 A` names its own command, so it needs no entry.
-    steps.retain(|step| step.action.proposed_name().is_none());
+    steps.retain(|step| step.action.proposed_command_name().is_none());
     steps
         .into_iter()
         .filter(is_replayed)
@@ -182,12 +182,13 @@ impl Replayer {
         // The added processes go first, so that the replay ends on the same step as the original.
         self.repeat_for_imitators(step);
         self.repeat_original_action(step)?;
-        self.replay.steps_before.push(length_before);
+        self.replay.length_before_each_step.push(length_before);
         let Some(key) = MessageKey::delivered_by(step) else {
             return ControlFlow::Continue(());
         };
-        if key.round_trip.is_completed_by(step) {
-            self.replay.missing_quorum = key.round_trip.missing_quorum_in(self.replay.run.world());
+        if key.phase_instance.is_completed_by(step) {
+            self.replay.missing_quorum =
+                key.phase_instance.missing_quorum_in(self.replay.run.world());
         }
         ControlFlow::Continue(())
     }
@@ -199,7 +200,7 @@ impl Replayer {
         _ = ahead.complete_quorum();
         let position = self.replay.run.step_number() as usize;
         self.replay.plan = Plan::queued(ahead.replay.run.actions().split_off(position));
-        self.replay.steps_before = ahead.replay.steps_before;
+        self.replay.length_before_each_step = ahead.replay.length_before_each_step;
     }
 
     /// Sets `missing_quorum` if `last` delivers a reply, the leader is still waiting in both runs,
@@ -208,7 +209,7 @@ impl Replayer {
         let reply = MessageKey::delivered_by(last).filter(|key| key.is_reply());
         let worlds = [&last.after.world, self.replay.run.world()];
         if let [Some(old), Some(new)] =
-            worlds.map(|world| reply?.round_trip.missing_quorum_in(world))
+            worlds.map(|world| reply?.phase_instance.missing_quorum_in(world))
             && old.quorum.size() != new.quorum.size()
         {
             self.replay.missing_quorum = Some(new);
@@ -217,15 +218,15 @@ impl Replayer {
 
     /// Delivers further requests and replies until `missing_quorum` is reached.
     fn complete_quorum(&mut self) -> ControlFlow<()> {
-        while let Some(MissingQuorum { round_trip, .. }) = self.replay.missing_quorum {
+        while let Some(MissingQuorum { phase_instance, .. }) = self.replay.missing_quorum {
             let may_help = |key: MessageKey| {
                 self.templates.is_added(key.acceptor) || self.is_delivered_later(key)
             };
-            let Some(envelope) = self.next_message_toward_quorum(round_trip, may_help) else {
+            let Some(envelope) = self.next_message_toward_quorum(phase_instance, may_help) else {
                 return ControlFlow::Break(());
             };
             self.apply(Action::Deliver(envelope))?;
-            self.replay.missing_quorum = round_trip.missing_quorum_in(self.replay.run.world());
+            self.replay.missing_quorum = phase_instance.missing_quorum_in(self.replay.run.world());
         }
         ControlFlow::Continue(())
     }
@@ -237,7 +238,7 @@ impl Replayer {
         let receiver = action.envelope().map(|envelope| envelope.to);
         let mut processes = step.action.involved_processes().chain(receiver);
         if let Some(removed) = processes.find(|process| !world.cluster().contains(*process)) {
-            self.replay.left_out.insert(removed);
+            self.replay.removed_processes.insert(removed);
             return ControlFlow::Continue(());
         }
         if let Action::Partition(partition) = &action
@@ -246,7 +247,7 @@ impl Replayer {
             let template_of =
                 |machine| self.templates.template_of_machine(machine, &step.before.world);
             action = partition
-                .extended_to(world.cluster(), template_of)
+                .mapped_to_cluster(world.cluster(), template_of)
                 .map_or(Action::Heal, Action::Partition);
         }
         // A step can't use a command whose creation was left out.
@@ -256,7 +257,7 @@ impl Replayer {
             };
             *command = id;
         }
-        if let Some(name) = action.proposed_name()
+        if let Some(name) = action.proposed_command_name()
             && step.before.world.context().command_named(name).is_some()
             && world.context().command_named(name).is_none()
         {
@@ -312,12 +313,14 @@ impl Replayer {
         };
         // If `step` completed a quorum in the original, it should be the step that does so here
         // too. An added acceptor's reply that would complete the quorum first is postponed.
-        let round_trip = MessageKey::delivered_by(step).map(|key| key.round_trip);
-        let completed_phase = round_trip.filter(|round_trip| round_trip.is_completed_by(step));
+        let phase_instance = MessageKey::delivered_by(step).map(|key| key.phase_instance);
+        let completed_phase =
+            phase_instance.filter(|phase_instance| phase_instance.is_completed_by(step));
         for action in actions {
-            let missing_quorum = completed_phase
-                .and_then(|round_trip| round_trip.missing_quorum_in(self.replay.run.world()));
-            if missing_quorum.is_some_and(|awaited| awaited.quorum.missing() == 1) {
+            let missing_quorum = completed_phase.and_then(|phase_instance| {
+                phase_instance.missing_quorum_in(self.replay.run.world())
+            });
+            if missing_quorum.is_some_and(|awaited| awaited.quorum.missing_reply_count() == 1) {
                 self.surplus_replies.push(action);
             } else {
                 _ = self.apply(action);
@@ -349,15 +352,15 @@ impl Replayer {
         })
     }
 
-    /// Returns a deliverable message that satisfies `is_allowed`. It belongs to `round_trip`
+    /// Returns a deliverable message that satisfies `is_allowed`. It belongs to `phase_instance`
     /// or to phase 1 of the same ballot. Rejections are skipped, because they could preempt a
     /// leader that carries on in the original.
     fn next_message_toward_quorum(
         &self,
-        round_trip: RoundTrip,
+        phase_instance: PhaseInstance,
         is_allowed: impl Fn(MessageKey) -> bool,
     ) -> Option<Envelope> {
-        let phase1 = RoundTrip { slot: None, ..round_trip };
+        let phase1 = PhaseInstance { slot: None, ..phase_instance };
         let (_, envelope) = self
             .replay
             .run
@@ -365,7 +368,9 @@ impl Replayer {
             .deliverable_messages()
             .filter(|envelope| !envelope.message.is_rejection())
             .filter_map(|envelope| Some((MessageKey::of(envelope)?, envelope)))
-            .filter(|(key, _)| [phase1, round_trip].contains(&key.round_trip) && is_allowed(*key))
+            .filter(|(key, _)| {
+                [phase1, phase_instance].contains(&key.phase_instance) && is_allowed(*key)
+            })
             .min_by_key(|(key, _)| *key)?;
         Some(envelope.clone())
     }
@@ -378,7 +383,7 @@ impl Replayer {
     }
 
     fn is_delivered_later(&self, key: MessageKey) -> bool {
-        let next_index = self.replay.steps_before.len();
+        let next_index = self.replay.length_before_each_step.len();
         self.last_delivery_index.get(&key).is_some_and(|index| *index >= next_index)
     }
 }
@@ -407,7 +412,7 @@ impl MessageKey {
         };
         Some(Self {
             acceptor,
-            round_trip: RoundTrip { ballot, slot },
+            phase_instance: PhaseInstance { ballot, slot },
             kind: envelope.message.kind(),
         })
     }
@@ -424,7 +429,7 @@ impl MessageKey {
     }
 }
 
-impl RoundTrip {
+impl PhaseInstance {
     /// Returns `None` if the leader is not waiting for replies in this phase instance.
     fn missing_quorum_in(self, world: &World) -> Option<MissingQuorum> {
         let leader = &world.leader(self.ballot.leader)?.state;
@@ -438,7 +443,7 @@ impl RoundTrip {
                 commander.quorum(world.context())
             }
         };
-        Some(MissingQuorum { round_trip: self, quorum })
+        Some(MissingQuorum { phase_instance: self, quorum })
     }
 
     /// Returns `true` if `step`, a delivery in this phase instance, gives the leader its quorum.

@@ -39,7 +39,7 @@ pub struct Contender {
 
 /// The reason why two leaders can't be given rival commands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum NoRivalCommands {
+pub enum RivalCommandsError {
     /// The cluster does not become idle within the step limit.
     #[error("the cluster is too busy; let it finish its work first")]
     Busy,
@@ -64,16 +64,16 @@ impl RivalCommands {
     /// # Errors
     ///
     /// Returns what the cluster lacks.
-    pub fn plan(start: &RunTree) -> Result<Self, NoRivalCommands> {
-        let idle = run_until_idle(start).ok_or(NoRivalCommands::Busy)?;
+    pub fn plan(start: &RunTree) -> Result<Self, RivalCommandsError> {
+        let idle = run_until_idle(start).ok_or(RivalCommandsError::Busy)?;
         let world = idle.world();
         let leader = world
             .current_leader()
             .filter(|leader| leader.active)
-            .ok_or(NoRivalCommands::NoLeader)?
+            .ok_or(RivalCommandsError::NoLeader)?
             .id;
         let rival = pick_rival(world, leader)?;
-        let no_voter = NoRivalCommands::NoVoter(leader);
+        let no_voter = RivalCommandsError::NoVoter(leader);
         let voter = pick_voter(world, leader, rival).ok_or(no_voter)?;
 
         let slot = first_unused_slot(&idle);
@@ -84,7 +84,7 @@ impl RivalCommands {
                     [leader, rival].map(|id| Contender::for_slot(run.world(), id, slot));
                 Some((run, [first?, second?]))
             });
-        let (run, contenders) = after_proposals.ok_or(NoRivalCommands::NoProposals)?;
+        let (run, contenders) = after_proposals.ok_or(RivalCommandsError::NoProposals)?;
         let mut plan = Plan::immediate(run.actions().split_off(start.step_number() as usize));
 
         // The voter's p2b stays in flight, so the old leader keeps waiting for it. Otherwise the
@@ -119,7 +119,7 @@ fn first_unused_slot(run: &RunTree) -> Slot {
         .leaders()
         .iter()
         .filter_map(|leader| leader.state.proposals.keys().next_back().copied());
-    let last = last_proposed_slots.chain(run.history().last_slot()).max();
+    let last = last_proposed_slots.chain(run.history().last_used_slot()).max();
     last.map_or(run.world().context().options.first_slot, Slot::next)
 }
 
@@ -146,7 +146,7 @@ fn propose_through_replicas(
 
 fn propose_directly(mut run: RunTree, slot: Slot, leaders: [LeaderId; 2]) -> Option<RunTree> {
     for leader in leaders {
-        let command = CommandArgument::New(run.world().next_op());
+        let command = CommandArgument::New(run.world().next_default_op());
         run.apply(Action::Propose(DirectProposal { leader, slot, command })).ok()?;
     }
     Some(run)
@@ -155,7 +155,7 @@ fn propose_directly(mut run: RunTree, slot: Slot, leaders: [LeaderId; 2]) -> Opt
 /// Returns the acceptor whose p1b will complete the phase 1 of `rival`. If that acceptor casts the
 /// vote, a single step shows both the reported vote and its effect on the rival's proposal.
 fn pick_voter(world: &World, leader: LeaderId, rival: LeaderId) -> Option<AcceptorId> {
-    let quorum = world.context().effective_quorum(Phase::One, world.current_configuration());
+    let quorum = world.context().quorum_subject_to_bugs(Phase::One, world.current_configuration());
     let reached_by_leader = quorum.members().filter(|acceptor| world.can_reach(leader, acceptor));
     let reached_by_both = reached_by_leader.filter(|acceptor| world.can_reach(rival, acceptor));
     // If no acceptor is reached by both leaders, the rival won't hear of the vote.

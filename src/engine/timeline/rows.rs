@@ -30,14 +30,14 @@ const MAX_UNCROWDED_DIGITS: usize = 6;
 
 /// The row of each digit, and whether the messages are a crowd.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Rows {
+pub struct LabelRows {
     /// The anchor and the row of each digit. `None` if the digit is unused, or if its anchor has no
     /// free row.
     places: [Option<(ProcessId, u8)>; 9],
     is_crowded: bool,
 }
 
-impl Rows {
+impl LabelRows {
     /// Returns the row of `digit`. Row 0 is the first to be filled.
     pub fn of(&self, digit: u8) -> Option<u8> {
         self.places[usize::from(digit) - 1].map(|(_, row)| row)

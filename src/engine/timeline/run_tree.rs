@@ -14,7 +14,7 @@ use super::cursor_tree::{NodeId, ROOT, Tree};
 use super::digits::Digits;
 use super::marks::{MarkKind, TimelineMark, marks_of};
 use super::message_queue::{InFlightMessage, MessageQueue};
-use super::rows::Rows;
+use super::rows::LabelRows;
 use crate::engine::protocol::PValue;
 use crate::engine::sim::{
     Action, Clock, Envelope, History, InvalidTiming, NotEnabled, RunCosts, Setup, SetupError,
@@ -117,7 +117,7 @@ impl RunTree {
             return Ok(());
         }
         if self.is_full() {
-            return Err(NotEnabled::RunIsFull(self.step_count()));
+            return Err(NotEnabled::RunIsFull(self.step_count_in_all_branches()));
         }
         let step = self.state().step(action)?;
         self.push_step(time, Arc::new(step));
@@ -126,14 +126,14 @@ impl RunTree {
 
     /// Returns `true` if the tree has reached its size limit, and takes no new steps.
     pub fn is_full(&self) -> bool {
-        self.step_count() >= MAX_STEPS
+        self.step_count_in_all_branches() >= MAX_STEPS
             || self.event_count >= MAX_EVENTS
             || self.in_flight_sum >= MAX_IN_FLIGHT_SUM
     }
 
     /// Returns `true` if the tree has used at least half of its size limit.
     pub fn is_half_full(&self) -> bool {
-        self.step_count() >= MAX_STEPS / 2
+        self.step_count_in_all_branches() >= MAX_STEPS / 2
             || self.event_count >= MAX_EVENTS / 2
             || self.in_flight_sum >= MAX_IN_FLIGHT_SUM / 2
     }
@@ -144,7 +144,7 @@ impl RunTree {
     }
 
     /// Returns the number of steps in all branches.
-    pub fn step_count(&self) -> usize {
+    pub fn step_count_in_all_branches(&self) -> usize {
         self.nodes.node_count() - 1
     }
 
@@ -224,13 +224,13 @@ impl RunTree {
     }
 
     /// Returns the row on screen of each message that has a [digit](Self::digits).
-    pub fn rows(&self) -> &Rows {
+    pub fn label_rows(&self) -> &LabelRows {
         &self.nodes.current().message_queue.rows
     }
 
     /// Reassigns the [digits](Self::digits) from 1, to the messages that satisfy `is_shown`. New
     /// steps from this state inherit the new digits.
-    pub fn renumber_messages(&mut self, is_shown: impl Fn(&Envelope) -> bool) {
+    pub fn reassign_digits(&mut self, is_shown: impl Fn(&Envelope) -> bool) {
         let mut queue = self.nodes.current().message_queue.clone();
         queue.reassign_digits(self.world(), is_shown);
         self.nodes.current_mut().message_queue = queue;
@@ -318,7 +318,7 @@ impl RunTree {
     }
 
     /// Returns the number of steps on the current branch, including those ahead.
-    pub fn branch_length(&self) -> u32 {
+    pub fn length_including_undone(&self) -> u32 {
         self.step_number_of(self.branch_end())
     }
 
@@ -329,7 +329,7 @@ impl RunTree {
 
     /// Returns how many times [`Self::forward`] can advance.
     pub fn steps_ahead(&self) -> u32 {
-        self.branch_length() - self.step_number()
+        self.length_including_undone() - self.step_number()
     }
 
     /// Returns step `number` of the current branch. The first step is number 1.

@@ -48,7 +48,7 @@ pub fn run_from_scenario_until_error(
     let mut branch_ends = vec![run.current_node_id()];
     for (index, branch) in scenario.branches.iter().enumerate() {
         let path = root_path.join_field("branches").join_index(index);
-        let fork = RunPosition { run: branch.run, step: branch.after };
+        let fork = RunPosition { run: branch.parent_run, step: branch.fork_step };
         run.jump(find_node_at_saved_position(&run, &path, &branch_ends, fork)?);
         let first_new_node = run.nodes.next_id();
         if let Err(error) = replay_saved_lines(&mut run, &path, &branch.actions) {
@@ -71,7 +71,7 @@ pub fn run_from_scenario_until_error(
             run.start_undo_group_at(node);
         }
     }
-    let saved_position = scenario.at.unwrap_or_default();
+    let saved_position = scenario.saved_position.unwrap_or_default();
     let current = find_node_at_saved_position(
         &run,
         &root_path.join_field("at"),
@@ -105,8 +105,8 @@ fn restore_timing(
 pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
     let branches = run.branches_with_current_first();
     let side_branches = branches[1..].iter().map(|branch| Branch {
-        run: branch.parent,
-        after: branch.fork_step,
+        parent_run: branch.parent,
+        fork_step: branch.fork_step,
         title: run.name_of_branch_containing(branch.start).unwrap_or_default().to_owned(),
         actions: branch_action_lines(run, branch),
     });
@@ -125,7 +125,7 @@ pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
         branches: side_branches.collect(),
         captions: saved_captions(run, &branches),
         interventions: saved_interventions(run, &branches),
-        at: Some(RunPosition { run: 0, step: run.step_number() }),
+        saved_position: Some(RunPosition { run: 0, step: run.step_number() }),
         timing: Some(settings.map(|setting| setting.to_string()).collect()),
         autosave: None,
     }

@@ -8,7 +8,8 @@ use std::time::Duration;
 use super::run_tree::RunTree;
 use crate::engine::protocol::{LeaderId, Message};
 use crate::engine::sim::{
-    Action, CommandSubmissionMode, Envelope, Progress, recovery_action, takeover_action,
+    Action, CommandSubmissionMode, Envelope, Progress, action_when_nothing_is_deliverable,
+    election_step_if_leaderless,
 };
 
 /// Limits [`run_until_idle`], because dueling leaders never become idle.
@@ -46,9 +47,11 @@ pub fn suggested_action(run: &RunTree, submission_mode: CommandSubmissionMode) -
     let (world, queue) = (run.world(), &run.nodes.current().message_queue);
     let next_message = queue.next_to_deliver(world);
     let action_instead_of_delivery = match next_message {
-        None => recovery_action(world, submission_mode, sender_of_latest_ping(run)),
+        None => {
+            action_when_nothing_is_deliverable(world, submission_mode, sender_of_latest_ping(run))
+        }
         Some(envelope) if world.is_up(envelope.from) => None,
-        Some(_) => takeover_action(world, sender_of_latest_ping(run)),
+        Some(_) => election_step_if_leaderless(world, sender_of_latest_ping(run)),
     };
     action_instead_of_delivery
         .filter(|action| !is_futile(run, action))

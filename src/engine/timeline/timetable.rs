@@ -67,7 +67,7 @@ pub trait TimedRun {
     /// # Errors
     ///
     /// Returns [`TimetableError::TooLong`] if the run is at its size limit.
-    fn step_before(&mut self, end: Duration) -> Result<Option<Duration>, TimetableError> {
+    fn take_step_due_before(&mut self, end: Duration) -> Result<Option<Duration>, TimetableError> {
         let (world, clock) = self.world_and_clock();
         let next = clock.and_then(|clock| clock.next_action(world));
         let Some((time, action)) = next.filter(|(time, _)| *time < end) else {
@@ -82,8 +82,8 @@ pub trait TimedRun {
     /// # Errors
     ///
     /// Returns [`TimetableError::TooLong`] if the run is at its size limit.
-    fn run_before(&mut self, end: Duration) -> Result<(), TimetableError> {
-        while self.step_before(end)?.is_some() {}
+    fn run_until_just_before(&mut self, end: Duration) -> Result<(), TimetableError> {
+        while self.take_step_due_before(end)?.is_some() {}
         Ok(())
     }
 
@@ -103,7 +103,7 @@ pub trait TimedRun {
         if clock.is_none() {
             self.change_timing(settings.clone())?;
         }
-        self.run_before(time)?;
+        self.run_until_just_before(time)?;
         let too_long = |reason| TimetableError::TooLong { time, reason };
         if time > now {
             self.take_step(time, Action::Wait).map_err(too_long)?;

@@ -9,7 +9,9 @@ use super::session::guide::Guide;
 use crate::engine::protocol::ProcessId;
 use crate::engine::timeline::RunTree;
 use crate::tui::scene::picture::Motion;
-use crate::tui::scene::{MainContent, SceneInput, main_content, new_messages, shown_delivery};
+use crate::tui::scene::{
+    MainContent, SceneInput, just_sent_messages, main_content, shown_delivery,
+};
 
 /// The time that an acceptor's reply takes to travel across the screen to its leader.
 const REPLY_ARRIVAL_TIME: Duration = Duration::from_millis(240);
@@ -69,7 +71,7 @@ impl Animator {
         let elapsed = self.now.saturating_sub(animation.start);
         let duration = animation.arrival.saturating_sub(animation.start);
         let delivery = after.run.last_action()?;
-        let motion = Motion::Arriving {
+        let motion = Motion::ArrivingAtReceiver {
             envelope: delivery.envelope()?,
             progress: elapsed.div_duration_f32(duration),
         };
@@ -88,7 +90,7 @@ impl Animator {
     pub(super) fn leaving_motion(&self) -> Option<Motion<'static>> {
         let elapsed = self.now.checked_sub(self.animation.as_ref()?.arrival)?;
         let progress = elapsed.div_duration_f32(DEPARTURE_TIME);
-        Some(Motion::Leaving { progress })
+        Some(Motion::LeavingSender { progress })
     }
 }
 
@@ -133,7 +135,8 @@ impl StepAnimation {
             Some(_) => now + ARRIVAL_TIME,
             None => now,
         };
-        let end = if new_messages(input).is_empty() { arrival } else { arrival + DEPARTURE_TIME };
+        let end =
+            if just_sent_messages(input).is_empty() { arrival } else { arrival + DEPARTURE_TIME };
         (end > now).then(|| Self {
             run_before_step: delivered.map(|_| without_last_step(input.run)),
             start: now,

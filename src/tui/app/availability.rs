@@ -79,7 +79,7 @@ fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), 
         AppCommand::Open(Menu::Submit) if next_client_request(world).is_none() => {
             Err(InputError::NoClientIsUp)
         }
-        AppCommand::ReplayWithoutBug if input.view.hides_bug(world.context()) => {
+        AppCommand::ReplayWithoutBug if input.view.hides_enabled_bug(world.context()) => {
             Err(InputError::ReplayWouldSpoil)
         }
         AppCommand::ReplayWithoutBug if !world.context().quorums_intersect() => {
@@ -94,8 +94,9 @@ fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), 
 
 /// Returns `true` if `run` began as correct Paxos and a later step deviated from it.
 fn deviates_after_correct_start(run: &RunTree) -> bool {
-    let has_correct_start = run.step_at(1).is_some_and(|step| !step.before.monitor.has_deviated());
-    has_correct_start && run.state().monitor.has_deviated()
+    let has_correct_start =
+        run.step_at(1).is_some_and(|step| !step.before.monitor.has_deviated_from_correct_paxos());
+    has_correct_start && run.state().monitor.has_deviated_from_correct_paxos()
 }
 
 /// Returns the bug or the unsafe quorums whose counterexample the user may see.
@@ -107,7 +108,7 @@ pub(super) fn unsafe_setting_to_demonstrate(
     let has_open_exercise =
         workspace.sessions().iter().filter_map(Session::frame).any(|frame| frame.is_exercise());
     let context = session.run().world().context();
-    if has_open_exercise || session.scene_input().view.hides_bug(context) {
+    if has_open_exercise || session.scene_input().view.hides_enabled_bug(context) {
         return Err(InputError::CounterexampleWouldSpoil);
     }
     UnsafeSetting::of(session.run()).ok_or(InputError::NoBug)

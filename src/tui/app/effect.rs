@@ -14,20 +14,20 @@ pub enum Effect {
     ///
     /// [`App::open_saved_run`]: crate::tui::app::App::open_saved_run
     OpenSavedRun(String),
-    /// Delete the saved run with this file stem. Call [`App::confirm_run_deleted`] if that
+    /// Delete the saved run with this file stem. Call [`App::on_run_deleted`] if that
     /// succeeds, and otherwise give the reason to [`App::notify`].
     ///
-    /// [`App::confirm_run_deleted`]: crate::tui::app::App::confirm_run_deleted
+    /// [`App::on_run_deleted`]: crate::tui::app::App::on_run_deleted
     /// [`App::notify`]: crate::tui::app::App::notify
     DeleteSavedRun(String),
     /// Write the run to a file that the user has named, and report the result with [`App::notify`].
     ///
-    /// - If the write succeeds, call [`App::name_run_after`].
-    /// - If the file already holds a run, call [`App::ask_to_replace`] unless `may_replace`.
+    /// - If the write succeeds, call [`App::set_run_title_from_path`].
+    /// - If the file already holds a run, call [`App::ask_to_replace_file`] unless `may_replace`.
     /// - If it holds anything else, never replace it: call [`App::ask_for_another_name`].
     ///
-    /// [`App::name_run_after`]: crate::tui::app::App::name_run_after
-    /// [`App::ask_to_replace`]: crate::tui::app::App::ask_to_replace
+    /// [`App::set_run_title_from_path`]: crate::tui::app::App::set_run_title_from_path
+    /// [`App::ask_to_replace_file`]: crate::tui::app::App::ask_to_replace_file
     /// [`App::notify`]: crate::tui::app::App::notify
     /// [`App::ask_for_another_name`]: crate::tui::app::App::ask_for_another_name
     WriteFile {
@@ -38,11 +38,12 @@ pub enum Effect {
         /// Whether the user has agreed to replace an existing file.
         may_replace: bool,
     },
-    /// Retry failed saves, pass what other Paxoscope windows have saved to [`App::adopt_save`], and
-    /// pass the open lesson to [`App::reload_lesson`] if its file changed. Perform every
-    /// [`Effect::Save`] first, or another window's progress would replace this one's unsaved work.
+    /// Retry failed saves, pass what other Paxoscope windows have saved to
+    /// [`App::receive_other_windows_data`], and pass the open lesson to [`App::reload_lesson`] if
+    /// its file changed. Perform every [`Effect::Save`] first, or another window's progress would
+    /// replace this one's unsaved work.
     ///
-    /// [`App::adopt_save`]: crate::tui::app::App::adopt_save
+    /// [`App::receive_other_windows_data`]: crate::tui::app::App::receive_other_windows_data
     /// [`App::reload_lesson`]: crate::tui::app::App::reload_lesson
     PollFiles,
     /// The user wants to quit. Go on as for [`Effect::Quit`] if all work is saved, and otherwise
@@ -67,7 +68,7 @@ pub(super) type UpdateResult = Result<FollowUp, InputError>;
 pub(super) enum FollowUp {
     Nothing,
     /// Show this text until the next key press. Mark any key in it with `<kbd>…</kbd>`, and don't
-    /// name a bug that the lesson hides (see `ViewOptions::hides_bug`).
+    /// name a bug that the lesson hides (see `ViewOptions::hides_enabled_bug`).
     Notice(String),
     Effect(Effect),
 }

@@ -164,7 +164,7 @@ impl Home {
     /// Returns the picture of the selected item.
     pub fn preview(&self) -> ClusterPicture<'_> {
         let (run, view) = &self.preview;
-        scene::preview(&SceneInput::new(run, view))
+        scene::home_menu_picture(&SceneInput::new(run, view))
     }
 
     pub(super) fn key_hints(&self, library: &ContentLibrary) -> Vec<KeyHint> {

@@ -35,7 +35,7 @@ pub struct SavedRun {
 
 impl SavedRun {
     /// Creates an entry for the file `file_stem`. `scenario` need not include its actions, so
-    /// [`Scenario::parse_head`] is enough.
+    /// [`Scenario::parse_summary_fields`] is enough.
     fn new(file_stem: String, scenario: &Scenario) -> Self {
         let cluster = scenario.cluster;
         let title = match scenario.title.as_str() {
@@ -48,7 +48,7 @@ impl SavedRun {
         Self {
             file_stem,
             title,
-            step: scenario.at.unwrap_or_default().step,
+            step: scenario.saved_position.unwrap_or_default().step,
             last_step: autosave.map_or_else(String::new, |saved| saved.last_step.clone()),
             saved_at: autosave.map(|saved| saved.time),
             action_count: scenario.action_count().max(autosave.map_or(0, |saved| saved.steps)),
@@ -134,15 +134,15 @@ impl ContentLibrary {
     }
 
     /// Adds `lesson` as the new version of any custom lesson with its id, and returns it.
-    pub fn add_custom_lesson(&mut self, lesson: Lesson) -> Arc<Lesson> {
+    pub fn add_or_replace_lesson_by_id(&mut self, lesson: Lesson) -> Arc<Lesson> {
         let added = self.insert_custom_lesson(lesson);
         self.custom_lessons.retain(|other| other.id != added.id || Arc::ptr_eq(other, &added));
         added
     }
 
     /// Adds `lesson` as the new version of its file, and returns it. If another file has the same
-    /// id, both are kept, and [`Self::id_clash`] reports them.
-    pub fn add_lesson_file(&mut self, lesson: Lesson) -> Arc<Lesson> {
+    /// id, both are kept, and [`Self::duplicate_id_warning`] reports them.
+    pub fn add_or_replace_lesson_by_file(&mut self, lesson: Lesson) -> Arc<Lesson> {
         self.custom_lessons.retain(|other| other.file != lesson.file);
         self.insert_custom_lesson(lesson)
     }
@@ -158,7 +158,7 @@ impl ContentLibrary {
     }
 
     /// Returns a warning if several lesson files have the id `id`.
-    pub fn id_clash(&self, id: &str) -> Option<String> {
+    pub fn duplicate_id_warning(&self, id: &str) -> Option<String> {
         let with_id = self.custom_lessons.iter().filter(|lesson| lesson.id == id);
         let files: Vec<_> = with_id.map(|lesson| lesson.file.clone()).sorted().collect();
         (files.len() > 1).then(|| {
@@ -170,14 +170,14 @@ impl ContentLibrary {
         })
     }
 
-    /// Returns the [`Self::id_clash`] of each id that has one.
-    pub fn id_clashes(&self) -> impl Iterator<Item = String> {
+    /// Returns the [`Self::duplicate_id_warning`] of each id that has one.
+    pub fn duplicate_id_warnings(&self) -> impl Iterator<Item = String> {
         self.custom_lessons
             .iter()
             .map(|lesson| &lesson.id)
             .sorted()
             .dedup()
-            .filter_map(|id| self.id_clash(id))
+            .filter_map(|id| self.duplicate_id_warning(id))
     }
 
     /// Returns the user's progress in every lesson that was ever opened.
@@ -264,13 +264,13 @@ impl ContentLibrary {
     /// it.
     pub(super) fn mark_unreadable(&mut self, file_stem: &str) {
         if self.find_run(file_stem).is_some() {
-            self.record_save(&SaveData::unreadable_run(file_stem));
+            self.update_from_saved_data(&SaveData::unreadable_run(file_stem));
         }
     }
 
     /// Updates the library with `data`. Runs are sorted by the time recorded inside them, which
     /// survives copying their files. Lesson progress goes to the front of its list.
-    pub fn record_save(&mut self, data: &SaveData) {
+    pub fn update_from_saved_data(&mut self, data: &SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {
                 self.forget_run(file_stem);
@@ -311,7 +311,7 @@ pub enum SaveFileKey {
 impl SaveData {
     /// The number of steps up to which a run is saved after every key press. Saving a longer run
     /// would delay the next key, so it is saved twice a second instead.
-    pub const MAX_IMMEDIATE_STEPS: usize = 1000;
+    pub const MAX_STEPS_TO_SAVE_AT_ONCE: usize = 1000;
 
     /// Returns a placeholder that lists the unreadable file `file_stem`. Never write it to disk.
     pub fn unreadable_run(file_stem: &str) -> Self {

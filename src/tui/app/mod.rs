@@ -42,7 +42,7 @@ pub use home::{Home, HomeItem};
 pub use input::{
     AppCommand, BINDINGS, ClickTarget, DescribedGoal, InputDevice, Key, KeyAvailability,
     KeyBinding, KeyGroup, KeyHint, KeyScope, Menu, Move, OptionsMenuValues, ParseKeyError,
-    TargetedCommand, described_keys,
+    TargetedCommand, key_help_rows,
 };
 pub use library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveData, SaveFileKey, SavedRun};
 pub use overlay::{

@@ -119,7 +119,7 @@ impl App {
             check_key_scope(&command, has_run, || self.key_hints())?;
             return Ok(Some(command));
         };
-        let is_typing_target = matches!((overlay, key), (Overlay::Prompt(_), Key::Char(_)));
+        let is_typing_target = matches!((overlay, key), (Overlay::TargetPrompt(_), Key::Char(_)));
         let command = self.overlays.handle_key(key)?;
         if is_typing_target && command.is_some() {
             self.typo_guard = TypoGuard::AgainstEnter;
@@ -152,7 +152,7 @@ impl App {
         }
         let menu = if text.starts_with('/') { Menu::Faq } else { Menu::CommandLine };
         self.handle_input(|app| {
-            if let Some(Overlay::Options(_) | Overlay::Prompt(_)) = app.overlay() {
+            if let Some(Overlay::Options(_) | Overlay::TargetPrompt(_)) = app.overlay() {
                 return Err(InputError::OverlayIsOpen);
             }
             if menu == Menu::CommandLine && app.session().is_none() {
@@ -502,7 +502,7 @@ impl App {
     }
 
     /// Asks the user whether [`Effect::WriteFile`] may replace the run in the file `path`.
-    pub fn ask_to_replace(&mut self, path: &str) {
+    pub fn ask_to_replace_file(&mut self, path: &str) {
         self.overlays.open(replace_file_picker(path));
     }
 
@@ -515,7 +515,7 @@ impl App {
 
     /// Sets the run's title to the file name in `path`, after [`Effect::WriteFile`] has succeeded.
     #[must_use]
-    pub fn name_run_after(&mut self, path: &str) -> Vec<Effect> {
+    pub fn set_run_title_from_path(&mut self, path: &str) -> Vec<Effect> {
         self.handle_input(|app| {
             app.workspace.change_run_or_fork(|play| {
                 play.set_title(save_as::title_for_file(path));
@@ -525,7 +525,7 @@ impl App {
     }
 
     /// Returns to the list of saved runs after [`Effect::DeleteSavedRun`] has succeeded.
-    pub fn confirm_run_deleted(&mut self, file_stem: &str) {
+    pub fn on_run_deleted(&mut self, file_stem: &str) {
         if let Some(run) = self.workspace.library().find_run(file_stem) {
             self.notice = Notice::new(format!("Deleted \"{}\".", run.label()));
         }
@@ -541,8 +541,8 @@ impl App {
 
     /// Records `data`, which another window has saved. If `data` is progress in the open lesson, it
     /// replaces this window's progress, so the caller must have merged the two.
-    pub fn adopt_save(&mut self, data: &SaveData) {
-        self.workspace.adopt_save(data);
+    pub fn receive_other_windows_data(&mut self, data: &SaveData) {
+        self.workspace.receive_other_windows_data(data);
     }
 
     /// Responds to [`Effect::RequestQuit`] with the `error` that prevents saving. If the user's
@@ -556,7 +556,7 @@ impl App {
 
     /// Sets [`Self::save_error`], and tells the user when saving starts to fail and when it works
     /// again. Returns `true` if the error has changed.
-    pub fn show_save_error(&mut self, error: Option<String>) -> bool {
+    pub fn announce_if_save_error_changed(&mut self, error: Option<String>) -> bool {
         if error.as_deref() == self.save_error() {
             return false;
         }
@@ -592,7 +592,7 @@ impl App {
     }
 
     /// Records how the panel fit in the last redraw, and its `scroll` as clamped to its contents.
-    pub const fn set_panel_fit(&mut self, fit: PanelFit, scroll: isize) {
+    pub const fn set_panel_fit_and_scroll(&mut self, fit: PanelFit, scroll: isize) {
         self.panel.set_fit_and_scroll(fit, scroll);
     }
 
@@ -671,7 +671,7 @@ impl App {
 
     /// Returns `true` if the last key, click or file to open was refused. [`Self::notice`] then
     /// says why.
-    pub const fn was_input_rejected(&self) -> bool {
+    pub const fn did_last_operation_fail(&self) -> bool {
         self.notice.is_rejection()
     }
 
@@ -696,7 +696,7 @@ impl App {
 
     fn scene_input(&self) -> Option<SceneInput<'_>> {
         let mut input = self.session()?.scene_input();
-        if let Some(Overlay::Prompt(prompt)) = self.overlay() {
+        if let Some(Overlay::TargetPrompt(prompt)) = self.overlay() {
             input.selection = Some(prompt.selection(self.input_device));
         }
         input.motion = self.animator.leaving_motion();

@@ -37,7 +37,7 @@ pub(super) fn client_views<'a>(input: &SceneInput<'a>) -> Vec<ClientView<'a>> {
 
 fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> NodeView {
     let (run, world, step) = (input.run, input.run.world(), story.step);
-    let view = &input.view.marking_commands();
+    let view = &input.view.with_colored_command_names();
     let is_up = world.is_up(process);
     let world_before = step.map(|step| &step.before.world);
     let fields = visible_fields(view, world_before, world, process, MAX_LIST_ENTRIES);
@@ -52,10 +52,10 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
         changed_fields: marks_changes.then(|| changed_fields(&fields)),
         fields,
         vote_for_newly_chosen: None,
-        status: process_status_wordings(view, world, step, process),
+        status_wordings: process_status_wordings(view, world, step, process),
         tally: None,
-        countdown: None,
-        stored_and_lost: (!is_up).then(|| stored_and_lost(world, process)),
+        election_countdown: None,
+        stored_and_lost_fields: (!is_up).then(|| stored_and_lost_fields(world, process)),
     };
     match process {
         ProcessId::Leader(id) => {
@@ -70,7 +70,7 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
             }
             let marked_step = step.filter(|_| story.marks_rejections_and_quorums);
             node.tally = Tally::new(view, run.state(), marked_step, leader);
-            node.countdown = countdown(input, id);
+            node.election_countdown = election_countdown(input, id);
         }
         ProcessId::Acceptor(id) => {
             if is_up && view.shows_field(process, ProcessField::BallotNum) {
@@ -93,7 +93,10 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
 }
 
 /// Returns the failure detector of `leader` and the time until it expires, if one is running.
-fn countdown(input: &SceneInput<'_>, leader: LeaderId) -> Option<(FailureDetector, Duration)> {
+fn election_countdown(
+    input: &SceneInput<'_>,
+    leader: LeaderId,
+) -> Option<(FailureDetector, Duration)> {
     let detector = input.run.clock()?.failure_detector_of_leader(leader)?;
     Some((detector, detector.time_left(input.now?)))
 }
@@ -105,7 +108,7 @@ fn changed_fields(fields: &[VisibleField]) -> Vec<ProcessField> {
     // replica's application state follows from its log.
     let mut changed = vec![Accepted, Log, Decisions, Proposals, BallotNum, Active, GcSlot, App];
     changed.retain(|candidate| {
-        fields.iter().any(|field| field.field == *candidate && field.last_changed_value().is_some())
+        fields.iter().any(|field| field.field == *candidate && field.last_changed_index().is_some())
     });
     changed
 }
@@ -220,7 +223,10 @@ fn badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
 }
 
 /// Returns the fields of `process` that survive a crash, and the fields that don't.
-fn stored_and_lost(world: &World, process: ProcessId) -> (Vec<ProcessField>, Vec<ProcessField>) {
+fn stored_and_lost_fields(
+    world: &World,
+    process: ProcessId,
+) -> (Vec<ProcessField>, Vec<ProcessField>) {
     let collects_garbage = world.context().options.garbage_collection;
     let fields = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);
     fields

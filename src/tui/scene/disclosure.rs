@@ -40,7 +40,11 @@ pub(super) enum DetailLevel {
 
 impl DetailLevel {
     pub(super) fn of(view: &ViewOptions) -> Self {
-        if view.shows_concept(HideableConcept::Details) { Self::Full } else { Self::Simplified }
+        if view.shows_concept(HideableConcept::SandboxDetails) {
+            Self::Full
+        } else {
+            Self::Simplified
+        }
     }
 }
 
@@ -61,12 +65,12 @@ impl Disclosure {
                 shows_progress: !page.is_some_and(|page| page.frame.is_exercise()),
                 shows_notes: detail == DetailLevel::Full,
             },
-            ScreenKind::Task { has_had_help, .. } => Self {
+            ScreenKind::Task { shows_hint_or_mistake, .. } => Self {
                 detail,
-                spoiler: (!has_had_help).then_some(Spoiler::Solution),
-                shows_outcome: has_had_help,
+                spoiler: (!shows_hint_or_mistake).then_some(Spoiler::Solution),
+                shows_outcome: shows_hint_or_mistake,
                 shows_progress: false,
-                shows_notes: has_had_help && detail == DetailLevel::Full,
+                shows_notes: shows_hint_or_mistake && detail == DetailLevel::Full,
             },
             ScreenKind::Page(frame) => Self {
                 detail,

@@ -69,7 +69,8 @@ impl<'a> RunHistory<'a> {
 
     /// Returns the vote grid of `slot`, or `None` if the lesson hides the grids.
     pub fn vote_grid(&self, slot: Slot) -> Option<VoteGrid> {
-        let grid = || VoteGrid::new(&self.view.marking_commands(), self.run.state(), slot);
+        let grid =
+            || VoteGrid::new(&self.view.with_colored_command_names(), self.run.state(), slot);
         self.shows_vote_grids.then(grid)
     }
 }

@@ -45,7 +45,7 @@ pub enum ScreenKind<'a> {
         /// The lesson frame (what is shown between two key presses) that poses the task.
         frame: &'a LessonFrame,
         /// Whether the student has had a hint, or is now being told of a mistake.
-        has_had_help: bool,
+        shows_hint_or_mistake: bool,
     },
     /// Any other frame of a lesson, on screen or in a handout.
     Page(&'a LessonFrame),
@@ -91,7 +91,7 @@ impl<'a> SceneInput<'a> {
     /// Returns the message that moves next: the one that is being animated, the one that the user
     /// has selected, or else the one that Space delivers.
     pub const fn next_message(&self) -> Option<&'a Envelope> {
-        if let Some(Motion::Arriving { envelope, .. }) = self.motion {
+        if let Some(Motion::ArrivingAtReceiver { envelope, .. }) = self.motion {
             return Some(envelope);
         }
         if let Some(Selection::Message(envelope)) = self.selection {
@@ -111,7 +111,7 @@ impl<'a> SceneInput<'a> {
     /// Returns `true` while a message is animated toward its receiver. `run` is then the state
     /// before that delivery.
     pub(super) const fn is_animating_delivery(&self) -> bool {
-        matches!(self.motion, Some(Motion::Arriving { .. }))
+        matches!(self.motion, Some(Motion::ArrivingAtReceiver { .. }))
     }
 
     pub(super) const fn has_selected_message(&self) -> bool {

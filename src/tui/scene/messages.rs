@@ -25,7 +25,7 @@ pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Ve
         messages = merge_labels_across_slots(messages, input.run);
     }
     let crowded_acceptors = crowded_acceptors(&messages);
-    for message in messages.iter_mut().filter(|message| message.has_label()) {
+    for message in messages.iter_mut().filter(|message| message.has_own_label()) {
         message.prominence = prominence(message, input, story, &crowded_acceptors);
     }
     messages
@@ -50,8 +50,8 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
         newly_merged_message: None,
         is_just_sent: false,
         is_next: false,
-        is_subject: state == MessageState::JustDelivered,
-        rejects: rejected_ballot(envelope).filter(|_| story.marks_rejections_and_quorums),
+        is_subject_of_picture: state == MessageState::JustDelivered,
+        rejected_ballot: rejected_ballot(envelope).filter(|_| story.marks_rejections_and_quorums),
         digit: None,
         assigned_row: None,
         is_in_crowded_lane: false,
@@ -67,13 +67,13 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
             copies: duplicates.get(envelope).copied().unwrap_or(1),
             is_just_sent: sent.sent_at_step == run.step_number() && !input.is_timed_autoplay(),
             is_next: story.next == Some(envelope),
-            is_subject: story.subject == Some(Subject::InFlight(envelope)),
+            is_subject_of_picture: story.subject == Some(Subject::InFlight(envelope)),
             digit: digit.filter(|_| story.keeps_label_rows || input.has_selected_message()),
             assigned_row: digit
                 .filter(|_| story.keeps_label_rows)
-                .and_then(|digit| run.rows().of(digit)),
+                .and_then(|digit| run.label_rows().of(digit)),
             is_in_crowded_lane: shows_crowd_as_dots
-                && run.rows().is_crowded()
+                && run.label_rows().is_crowded()
                 && state == MessageState::Deliverable
                 && matches!(anchor_in_flight(envelope), ProcessId::Acceptor(_)),
             time_to_arrival: arrival.zip(input.now).map(|(at, now)| at.saturating_sub(now)),
@@ -118,7 +118,7 @@ fn merge_labels_across_slots<'a>(
             if let Some(oldest) = merged.get_mut(index).filter(|_| !needs_own_label) {
                 message.prominence = Prominence::Merged;
                 oldest.merged_slots.extend(slot);
-                oldest.is_subject |= std::mem::take(&mut message.is_subject);
+                oldest.is_subject_of_picture |= std::mem::take(&mut message.is_subject_of_picture);
                 if message.is_just_sent && !oldest.is_just_sent {
                     oldest.is_just_sent = true;
                     oldest.newly_merged_message = Some(message.envelope);
@@ -149,7 +149,7 @@ fn prominence(
     crowded_acceptors: &[ProcessId],
 ) -> Prominence {
     let is_highlight_candidate = match story.highlight() {
-        Highlight::Subject => message.is_subject,
+        Highlight::Subject => message.is_subject_of_picture,
         Highlight::Broadcast => message.is_just_sent,
         Highlight::Next => message.is_next && !message.is_held(),
     };
@@ -163,12 +163,12 @@ fn prominence(
         _ if is_highlighted => Prominence::Highlighted,
         _ if message.is_next => Prominence::Next,
         MessageState::JustDelivered if !story.is_interactive || is_milestone() => {
-            Prominence::Featured
+            Prominence::ImportantDelivery
         }
         MessageState::JustDelivered if story.is_choosing_messages => Prominence::DeliveredByUser,
         MessageState::JustDelivered | MessageState::JustLost => Prominence::Recent,
         MessageState::LinkCut | MessageState::ReceiverDown if story.is_interactive => {
-            Prominence::Minor
+            Prominence::PreferablyDot
         }
         // `Recent` would let this message, which has no digit, displace a label that has one.
         _ if message.is_just_sent && message.digit.is_none() && story.is_interactive => {
@@ -179,7 +179,7 @@ fn prominence(
         MessageState::Deliverable
             if crowded_acceptors.contains(&anchor_in_flight(message.envelope)) =>
         {
-            Prominence::Minor
+            Prominence::PreferablyDot
         }
         MessageState::Deliverable => Prominence::Waiting,
     }
@@ -187,7 +187,8 @@ fn prominence(
 
 /// Returns the acceptors at which several labels of a crowd wait.
 fn crowded_acceptors(messages: &[MessageView<'_>]) -> Vec<ProcessId> {
-    let crowd = messages.iter().filter(|message| message.has_label() && message.is_in_crowded_lane);
+    let crowd =
+        messages.iter().filter(|message| message.has_own_label() && message.is_in_crowded_lane);
     let anchors = crowd.map(|message| anchor_in_flight(message.envelope));
     anchors.duplicates().collect()
 }

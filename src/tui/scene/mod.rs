@@ -40,9 +40,9 @@ pub use history::{RunHistory, displayed_messages};
 pub use input::{SceneInput, ScreenKind, Selection, SourcePage};
 use picture::ClusterPicture;
 pub use queries::{
-    main_content, messages_by_box, new_messages, reports_new_violation, shown_delivery,
+    just_sent_messages, main_content, messages_by_box, reports_new_violation, shown_delivery,
 };
-pub use screens::preview;
+pub use screens::home_menu_picture;
 pub use status_lines::{StatusLine, StatusLineTopic, explain_stall};
 use story::Story;
 pub use story::suggested_message;
@@ -98,7 +98,7 @@ pub enum MainContent<'a> {
     /// The plot of a lesson's timed run, above the drawn cluster.
     Plot(&'a TimedPart),
     /// The sequence diagram or the table of costs that this lesson frame asks for.
-    Panels(&'a LessonFrame),
+    SequenceOrCosts(&'a LessonFrame),
 }
 
 /// The place of a lesson's text.

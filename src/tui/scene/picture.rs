@@ -23,7 +23,7 @@
 use std::time::Duration;
 
 use crate::engine::narration::{Tally, VisibleField};
-use crate::engine::protocol::{Ballot, Cluster, CommandId, Op, ProcessId, Quorum, Slot};
+use crate::engine::protocol::{Ballot, Cluster, CommandId, Op, ProcessId, QuorumTally, Slot};
 use crate::engine::sim::{Envelope, FailureDetector, Notation, ProcessField, World};
 use crate::engine::timeline::anchor_in_flight;
 
@@ -67,13 +67,13 @@ pub struct ClusterPicture<'a> {
 impl ClusterPicture<'_> {
     /// Returns `true` if several messages share one label.
     pub fn has_shared_label(&self) -> bool {
-        self.messages.iter().any(|message| !message.has_label())
+        self.messages.iter().any(|message| !message.has_own_label())
     }
 
     /// Returns `true` if a crowd has turned some labels into dots.
     pub fn has_crowd_drawn_as_dots(&self) -> bool {
         let mut crowd = self.messages.iter().filter(|message| message.is_in_crowded_lane);
-        crowd.any(|message| message.prominence == Prominence::Minor)
+        crowd.any(|message| message.prominence == Prominence::PreferablyDot)
     }
 
     /// Returns the box of `process`, if it has one.
@@ -117,13 +117,13 @@ pub struct NodeView {
     /// in `accepted`, and its command.
     pub vote_for_newly_chosen: Option<(String, CommandId)>,
     /// What it is waiting for or has heard, in alternative wordings, the longest first.
-    pub status: Vec<String>,
+    pub status_wordings: Vec<String>,
     /// The replies that a leader is counting.
     pub tally: Option<Tally>,
     /// A passive leader's failure detector, and the virtual time until it expires.
-    pub countdown: Option<(FailureDetector, Duration)>,
+    pub election_countdown: Option<(FailureDetector, Duration)>,
     /// If it has crashed, the fields on its disk and those that it has lost, including hidden ones.
-    pub stored_and_lost: Option<(Vec<ProcessField>, Vec<ProcessField>)>,
+    pub stored_and_lost_fields: Option<(Vec<ProcessField>, Vec<ProcessField>)>,
 }
 
 /// A one-word status badge for a node's title.
@@ -166,7 +166,7 @@ pub struct SideView {
     /// Whether it has the most machines. In a tie, only one side counts as the largest.
     pub is_largest: bool,
     /// Its running acceptors, counted toward a quorum. `None` if the screen hides quorums.
-    pub quorum: Option<Quorum>,
+    pub quorum: Option<QuorumTally>,
 }
 
 /// A message to draw.
@@ -190,9 +190,9 @@ pub struct MessageView<'a> {
     /// Whether it moves next.
     pub is_next: bool,
     /// Whether the picture is about it.
-    pub is_subject: bool,
+    pub is_subject_of_picture: bool,
     /// The ballot that it rejects, unless that is hidden.
-    pub rejects: Option<Ballot>,
+    pub rejected_ballot: Option<Ballot>,
     /// The digit key that delivers it.
     pub digit: Option<u8>,
     /// The row that its label keeps from step to step, among the labels at its anchor. Rows are
@@ -222,7 +222,7 @@ pub enum MessageState {
 impl MessageState {
     /// Returns the state of `envelope`, which is in flight in `world`.
     pub(super) fn in_flight(world: &World, envelope: &Envelope) -> Self {
-        if !world.are_connected(envelope.from, envelope.to) {
+        if !world.is_link_intact(envelope.from, envelope.to) {
             Self::LinkCut
         } else if !world.is_up(envelope.to) {
             Self::ReceiverDown
@@ -245,13 +245,13 @@ impl MessageState {
 
 impl MessageView<'_> {
     /// Returns `true` unless the message has been merged into the label of another.
-    pub const fn has_label(&self) -> bool {
+    pub const fn has_own_label(&self) -> bool {
         !matches!(self.prominence, Prominence::Merged)
     }
 
     /// Returns `true` if the message is marked as a rejection.
     pub const fn is_rejection(&self) -> bool {
-        self.rejects.is_some()
+        self.rejected_ballot.is_some()
     }
 
     /// Returns `true` if the message can be delivered now.
@@ -291,7 +291,7 @@ pub enum Prominence {
     /// It moves next.
     Next,
     /// The last step delivered it, and the waiting messages make way for it.
-    Featured,
+    ImportantDelivery,
     /// The user has just delivered it. Waiting labels make way, unless that turns one into a dot.
     DeliveredByUser,
     /// The last step sent, delivered or lost it.
@@ -302,7 +302,7 @@ pub enum Prominence {
     Held,
     /// It is held or in a crowd, and would distract. It is a dot, or a gray label on a screen with
     /// rows to spare.
-    Minor,
+    PreferablyDot,
     /// It is part of the label of an older message.
     Merged,
 }
@@ -335,14 +335,14 @@ pub enum WireKind {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Motion<'a> {
     /// A message is on its way to its receiver, which is still drawn in its old state.
-    Arriving {
+    ArrivingAtReceiver {
         /// The message that the step delivers.
         envelope: &'a Envelope,
         /// How far it has come from the place at which it waited.
         progress: f32,
     },
     /// The messages that the last step sent are leaving their sender.
-    Leaving {
+    LeavingSender {
         /// How far they have come toward the places at which they will wait.
         progress: f32,
     },

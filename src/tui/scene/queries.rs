@@ -25,7 +25,7 @@ pub fn main_content<'a>(input: &SceneInput<'a>) -> MainContent<'a> {
     let replaces_cluster = frame.panels.iter().any(|panel| panel.replaces_cluster());
     // While the user picks a node or a message, they have to see the cluster.
     if replaces_cluster && input.selection.is_none() {
-        MainContent::Panels(frame)
+        MainContent::SequenceOrCosts(frame)
     } else {
         MainContent::Cluster
     }
@@ -56,7 +56,7 @@ fn page_reports_last_step(input: &SceneInput<'_>, frame: &LessonFrame) -> bool {
     // While a page is still in its initial state, its code panel shows the handler that will run
     // next, and not the last step.
     let previews_next_step = frame.panels.contains(&PagePanel::Code)
-        && input.run.step_number() < frame.first_step
+        && input.run.step_number() < frame.first_step_of_page
         && input.next_action.is_some();
     // While a delivery is animated, `input.run` is one step behind the page. Its last step may
     // then belong to the previous page.
@@ -72,7 +72,7 @@ pub fn shown_delivery<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
 }
 
 /// Returns the messages that the last step sent, if the picture marks them as new.
-pub fn new_messages<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
+pub fn just_sent_messages<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
     let Some(step) = input.run.last_step().filter(|_| !input.is_timed_autoplay()) else {
         return Vec::new();
     };

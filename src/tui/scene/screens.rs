@@ -57,8 +57,11 @@ impl<'a> Scene<'a> {
                     narration_style: page_narration_style(frame),
                     ..scene
                 };
-                let placement =
-                    if frame.is_statement { TextPlacement::Above } else { TextPlacement::Below };
+                let placement = if frame.is_text_above_cluster {
+                    TextPlacement::Above
+                } else {
+                    TextPlacement::Below
+                };
                 scene.with_page_layout(input, frame, placement)
             }
         }
@@ -154,11 +157,11 @@ impl<'a> Scene<'a> {
                     self.code = Some(self.handler_code(last_step_if_reported(input)));
                 }
                 PagePanel::Log(spec) => self.slot_strip = Some(spec),
-                // These replace the cluster: see `MainContent::Panels`.
+                // These replace the cluster: see `MainContent::SequenceOrCosts`.
                 PagePanel::Sequence | PagePanel::Costs => {}
             }
         }
-        for run in frame.page_runs.iter() {
+        for run in frame.runs_for_layout.iter() {
             // These pictures only serve to size the boxes. Build them as the sandbox would, so that
             // they don't change as the user steps through the page.
             let input = &SceneInput::new(run, input.view);
@@ -181,7 +184,7 @@ impl<'a> Scene<'a> {
 
     /// Returns the pseudocode that `step` ran or, without a step, the handler that runs next.
     fn handler_code(&self, step: Option<&Step>) -> Vec<ExecutedLine> {
-        let view = &self.history.view.marking_commands();
+        let view = &self.history.view.with_colored_command_names();
         if let Some(step) = step {
             return executed_handlers(view, step);
         }
@@ -196,7 +199,7 @@ impl<'a> Scene<'a> {
 
 /// Returns the picture for an item of the home menu, with only the messages that the last step
 /// sent.
-pub fn preview<'a>(input: &SceneInput<'a>) -> ClusterPicture<'a> {
+pub fn home_menu_picture<'a>(input: &SceneInput<'a>) -> ClusterPicture<'a> {
     let story = Story { subject: None, ..Story::of(input).for_figure(false) };
     let mut picture = picture(input, &story);
     picture.messages.retain(|message| message.is_just_sent);
@@ -207,7 +210,7 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
     let (view, world) = (input.view, input.run.world());
     ClusterPicture {
         cluster: world.cluster(),
-        notation: Notation { marks_commands: true, ..view.notation(Detail::Full) },
+        notation: Notation { colors_command_names: true, ..view.notation(Detail::Full) },
         nodes: node_views(input, story),
         clients: client_views(input),
         sides: side_views(input, story),
@@ -217,7 +220,7 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         motion: input.motion,
         has_selection: input.selection.is_some(),
         is_free_play: story.is_free_play,
-        may_omit_minor_fields: view.shows_concept(HideableConcept::Details),
+        may_omit_minor_fields: view.shows_concept(HideableConcept::SandboxDetails),
         pictures_of_all_page_steps: Vec::new(),
         is_interactive: story.is_interactive,
         is_broadcast: story.is_broadcast,

@@ -13,7 +13,7 @@ use super::disclosure::Disclosure;
 use super::history::RunHistory;
 use super::input::SceneInput;
 use crate::engine::narration::{
-    HideableConcept, describe_action, lagging_replica_note, loss_note, narrate_step,
+    HideableConcept, describe_upcoming_action, lagging_replica_note, loss_note, narrate_step,
     outdated_leaders, pending_configuration_note, preview_action_narration, repair_advice,
     reproposal_note, takeover_note, timed_stall_reason, untimed_stall_reason,
 };
@@ -100,7 +100,7 @@ pub(super) fn page_status_lines(
     step: Option<&Step>,
     has_plot: bool,
 ) -> Vec<StatusLine> {
-    let narrates_option_changes = input.view.shows_concept(HideableConcept::Rules);
+    let narrates_option_changes = input.view.shows_concept(HideableConcept::RuleChanges);
     let step =
         step.filter(|step| narrates_option_changes || !matches!(step.action, Action::SetOption(_)));
     let mut lines = caption_and_last_step(history, step);
@@ -132,14 +132,14 @@ pub(super) fn interactive_status_lines(
     {
         lines.push(StatusLine::new(Note, note));
     }
-    if run.has_just_branched() {
+    if run.is_at_start_of_named_branch() {
         lines.push(StatusLine::new(Note, NEW_BRANCH_NOTE));
     }
     lines
 }
 
 fn describe_next(input: &SceneInput<'_>, action: &Action, disclosure: Disclosure) -> String {
-    let (view, world) = (&input.view.marking_commands(), input.run.world());
+    let (view, world) = (&input.view.with_colored_command_names(), input.run.world());
     // With the arrow keys, the user can select a message that can't be delivered.
     if let Action::Deliver(envelope) = action
         && let Err(why_undeliverable) = world.check_deliverable(envelope)
@@ -149,7 +149,7 @@ fn describe_next(input: &SceneInput<'_>, action: &Action, disclosure: Disclosure
     if disclosure.shows_outcome {
         preview_action_narration(view, input.run.state(), action)
     } else {
-        describe_action(view, world, action)
+        describe_upcoming_action(view, world, action)
     }
 }
 
@@ -188,7 +188,7 @@ fn has_hit_run_size_limit(input: &SceneInput<'_>) -> bool {
 }
 
 fn most_important_note(input: &SceneInput<'_>, disclosure: Disclosure) -> Option<String> {
-    let (view, world) = (&input.view.marking_commands(), input.run.world());
+    let (view, world) = (&input.view.with_colored_command_names(), input.run.world());
     let note = note_on_last_step(input)
         .or_else(|| pending_configuration_note(view, world))
         .or_else(|| lagging_replica_note(world));
@@ -208,14 +208,14 @@ fn note_on_outdated_leader(input: &SceneInput<'_>) -> Option<String> {
 
 fn note_on_last_step(input: &SceneInput<'_>) -> Option<String> {
     let step = input.run.last_step()?;
-    if step.retries_at_once() {
+    if step.starts_election_on_preemption() {
         return Some(RETRY_AT_ONCE_NOTE.to_owned());
     }
-    if step.rejects_higher_p2a() {
+    if step.rejects_p2a_of_unadopted_ballot() {
         return Some(MISSED_P1A_NOTE.to_owned());
     }
     let steps = input.run.past_steps_newest_first().map(|(_, step)| step);
-    let view = &input.view.marking_commands();
+    let view = &input.view.with_colored_command_names();
     let notes = [takeover_note(view, step), loss_note(steps), reproposal_note(view, step)];
     notes.into_iter().flatten().reduce(|text, next| format!("{text} {next}"))
 }
@@ -226,7 +226,7 @@ fn caption_and_last_step(history: &RunHistory<'_>, step: Option<&Step>) -> Vec<S
 }
 
 fn last_step_line(history: &RunHistory<'_>, step: &Step) -> Option<StatusLine> {
-    let view = &history.view.marking_commands();
+    let view = &history.view.with_colored_command_names();
     if let Some(violation) = history.describe_violations_of(step).first() {
         return Some(StatusLine::new(Violation, violation));
     }

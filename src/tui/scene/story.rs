@@ -10,7 +10,7 @@ use itertools::{Itertools, chain};
 use super::disclosure::Disclosure;
 use super::history::is_displayed;
 use super::input::{SceneInput, ScreenKind};
-use super::queries::{last_step_if_reported, new_messages, shown_delivery};
+use super::queries::{just_sent_messages, last_step_if_reported, shown_delivery};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, Envelope, Step};
 use crate::engine::syntax::PagePanel;
@@ -116,7 +116,7 @@ impl<'a> Story<'a> {
             marks_rejections_and_quorums: !is_question,
             marks_outdated_leaders: !is_question,
             // Messages keep their rows during a task, and must not jump when the task is solved.
-            keeps_label_rows: frame.concludes_task(),
+            keeps_label_rows: frame.shows_solved_task(),
             ..Self::default()
         }
     }
@@ -158,7 +158,7 @@ pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
     let story = Story::of(input);
     match (story.highlight(), story.subject) {
         (Highlight::Subject, Some(Subject::InFlight(subject))) => Some(subject),
-        (Highlight::Broadcast, _) => new_messages(input).first().copied(),
+        (Highlight::Broadcast, _) => just_sent_messages(input).first().copied(),
         (Highlight::Subject | Highlight::Next, _) => story.next,
     }
 }
@@ -172,7 +172,7 @@ fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
     if is_from_acceptor(delivered) && !input.view.shows_process(delivered.from) {
         return None;
     }
-    let reply = new_messages(input).into_iter().find(|sent| is_from_acceptor(sent));
+    let reply = just_sent_messages(input).into_iter().find(|sent| is_from_acceptor(sent));
     Some(reply.map_or(Subject::Delivered(delivered), Subject::InFlight))
 }
 
@@ -192,7 +192,7 @@ fn lost_messages<'a>(input: &SceneInput<'a>, max_drops: usize) -> Vec<&'a Envelo
 
 /// Returns `true` if the last step sent the same message to several receivers, and nothing else.
 fn is_broadcast(input: &SceneInput<'_>) -> bool {
-    let sent = new_messages(input);
+    let sent = just_sent_messages(input);
     let is_one_message = sent.iter().map(|envelope| &envelope.message).all_equal();
     sent.len() > 1 && is_one_message && !input.is_animating_delivery()
 }

@@ -37,7 +37,7 @@ fn nonempty_vote_grid(input: &SceneInput<'_>, slot: Slot) -> Option<VoteGrid> {
     let mut acceptors = input.run.world().cluster().acceptors();
     // A page that hides p2a is about phase 1, so it gets a grid only if the grid shows promises.
     let is_about_votes = !input.view.hidden_messages.contains(&MessageKind::P2a)
-        || input.view.shows_concept(HideableConcept::Promises);
+        || input.view.shows_concept(HideableConcept::PromisesInVoteGrid);
     let shows_voting = is_about_votes
         && acceptors.any(|id| input.view.shows_field(id.into(), ProcessField::Accepted));
     let votes = RunHistory::new(input).vote_grid(slot)?;
@@ -55,7 +55,7 @@ pub(super) fn chosen_headline(input: &SceneInput<'_>) -> Option<String> {
         ScreenKind::FreePlay(_) => None,
     };
     let slot = task_slot.or_else(|| Some(input.run.quorum_completing_votes().next()?.slot))?;
-    let view = input.view.marking_commands();
+    let view = input.view.with_colored_command_names();
     let chosen = input.run.history().chosen_commands_in_slot(slot);
     let names: Vec<_> = chosen.map(|(command, _)| view.command_name(command)).collect();
     let verb = if names.len() > 1 { "are" } else { "is" };
@@ -68,7 +68,7 @@ fn slots_by_relevance(input: &SceneInput<'_>) -> impl Iterator<Item = Slot> {
     let last_message = input.run.last_action().and_then(Action::envelope);
     let message_slots = chain(last_message, input.next_message()).filter_map(slot_of);
     let history = input.run.history();
-    chain!(message_slots, history.last_slot(), history.last_voted_slot())
+    chain!(message_slots, history.last_used_slot(), history.last_voted_slot())
 }
 
 /// Returns the slot that the cluster is working on.

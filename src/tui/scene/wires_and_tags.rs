@@ -11,7 +11,7 @@ impl ClusterPicture<'_> {
     /// Returns the wires, the most important first. Each is drawn if nothing is in its way.
     pub fn wires(&self) -> Vec<WireView<'_>> {
         use WireKind::{Broadcast, CenteredBroadcast, Delivered, InFlight, Unobtrusive};
-        let labels = self.messages.iter().filter(|message| message.has_label());
+        let labels = self.messages.iter().filter(|message| message.has_own_label());
         // A solid line from a crashed sender would make it look alive.
         let from_live_senders = labels.clone().filter(|message| !self.is_sender_down(message));
         let matching = |test: fn(&MessageView<'_>) -> bool| {
@@ -22,12 +22,16 @@ impl ClusterPicture<'_> {
         let delivered = labels.clone().filter(|message| message.is_just_delivered());
         let mut wires = vec![
             (Delivered, delivered.collect()),
-            (InFlight, sole_match(|message| message.is_subject && message.is_in_flight())),
+            (
+                InFlight,
+                sole_match(|message| message.is_subject_of_picture && message.is_in_flight()),
+            ),
         ];
         if self.is_broadcast {
-            let broadcast =
-                matching(|message| message.is_just_sent && message.prominence != Prominence::Minor)
-                    .collect_vec();
+            let broadcast = matching(|message| {
+                message.is_just_sent && message.prominence != Prominence::PreferablyDot
+            })
+            .collect_vec();
             if !self.is_interactive && !self.shows_digits {
                 wires.push((CenteredBroadcast, broadcast.clone()));
             }

@@ -16,7 +16,7 @@ use strum::VariantArray;
 
 use super::text::{display_width, draw_lines, heading_line, highlight_notation, tab_bar_widget};
 use super::theme::{BOLD, PLAIN};
-use crate::tui::app::{GLOSSARY, HelpPage, KeyGroup, LEGEND, described_keys};
+use crate::tui::app::{GLOSSARY, HelpPage, KeyGroup, LEGEND, key_help_rows};
 
 const TITLE: &str = "Help";
 
@@ -106,7 +106,7 @@ fn draw_keys(area: Rect, buf: &mut Buffer) {
 /// Returns the lines of the three columns of keys, each `width` columns wide.
 fn key_columns(width: u16) -> [Vec<Line<'static>>; 3] {
     let mut columns: [Vec<_>; 3] = Default::default();
-    let sections = described_keys().chunk_by(|(_, binding)| column_and_heading(binding.group));
+    let sections = key_help_rows().chunk_by(|(_, binding)| column_and_heading(binding.group));
     for ((column, heading), entries) in &sections {
         columns[column].push(heading_line(&heading, width));
         columns[column].extend(entries.map(|(keys, binding)| {

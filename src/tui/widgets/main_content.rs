@@ -111,7 +111,7 @@ impl SpareHeight {
             scene.slot_strip.map_or(0, log) + scene.code.as_ref().map_or(0, |_| RESERVED_CODE_ROWS);
         let needed = match scene.main_content {
             MainContent::Cluster => cluster::needed_height(&scene.picture, area.width),
-            MainContent::Plot(_) | MainContent::Panels(_) => None,
+            MainContent::Plot(_) | MainContent::SequenceOrCosts(_) => None,
         };
         Self {
             without_hiding_contents: needed
@@ -154,7 +154,9 @@ pub(super) fn draw_without_code_or_log(
 ) {
     match scene.main_content {
         MainContent::Plot(part) => draw_timed_run(scene, part, area, buf, clicks),
-        MainContent::Panels(frame) => draw_sequence_and_costs(&scene.history, frame, area, buf),
+        MainContent::SequenceOrCosts(frame) => {
+            draw_sequence_and_costs(&scene.history, frame, area, buf);
+        }
         MainContent::Cluster => _ = cluster::draw(&scene.picture, None, area, buf, clicks),
     }
 }

@@ -44,7 +44,7 @@ pub(super) fn draw_overlay(
             let area = Rect { width: area.width.min(MAX_OPTIONS_WIDTH), ..area };
             options_list(menu, InputDevice::Keyboard).draw(area, buf, clicks);
         }
-        Overlay::Prompt(_) | Overlay::CommandLine(_) | Overlay::Search(_) => {}
+        Overlay::TargetPrompt(_) | Overlay::CommandLine(_) | Overlay::Search(_) => {}
     }
 }
 

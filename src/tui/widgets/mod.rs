@@ -74,7 +74,7 @@ impl RenderState {
     /// Tells `app` how the panel and the notice fit, which it needs for scrolling, and returns the
     /// clickable areas.
     pub fn report_fit_and_take_clicks(self, app: &mut App) -> ClickAreas {
-        app.set_panel_fit(self.panel_fit, self.panel_scroll);
+        app.set_panel_fit_and_scroll(self.panel_fit, self.panel_scroll);
         app.set_notice_cut_off(self.is_notice_cut_off);
         self.clicks
     }

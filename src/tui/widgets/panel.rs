@@ -142,7 +142,7 @@ pub(super) fn draw_sequence_and_costs(
             let width = Constraint::Length(costs.width() as u16);
             (&costs).render(area.centered_horizontally(width), buf);
         } else {
-            on_page::draw(history, frame.first_step, area, buf);
+            on_page::draw(history, frame.first_step_of_page, area, buf);
         }
     }
 }
@@ -193,7 +193,7 @@ fn clamp_scroll_and_select_steps(
     rows: u16,
     scroll: &mut isize,
 ) -> RangeInclusive<u32> {
-    let (rows, step_count) = (i64::from(rows), i64::from(history.run.branch_length()));
+    let (rows, step_count) = (i64::from(rows), i64::from(history.run.length_including_undone()));
     let clamp = |last_listed: i64| last_listed.clamp(rows.min(step_count), step_count);
     let last_listed_unscrolled = clamp(i64::from(history.run.step_number()) + rows / 4);
     let last_listed = clamp(last_listed_unscrolled + *scroll as i64);
@@ -217,7 +217,7 @@ fn draw_with_overflow_count(lines: &[Line<'_>], area: Rect, buf: &mut Buffer) {
 fn log_tab_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
     let size = Size::new(width, u16::MAX);
     let mut lines = log_grid(history, size).lines;
-    let last = history.run.history().last_slot().map_or(0, |Slot(number)| number);
+    let last = history.run.history().last_used_slot().map_or(0, |Slot(number)| number);
     for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
         if let Some(votes) = &history.vote_grid(Slot(slot))
             && !votes.rows.is_empty()
@@ -236,7 +236,7 @@ fn step_summary_lines(
     if numbers.is_empty() {
         return vec![Line::styled("No steps yet.", DIM)];
     }
-    let view = &history.view.marking_commands();
+    let view = &history.view.with_colored_command_names();
     let current = history.run.step_number();
     let steps = numbers.filter_map(|number| Some((number, history.run.step_at(number)?)));
     let lines = steps.map(|(number, step)| {
@@ -265,8 +265,9 @@ const CONTINUATION_INDENT: usize = 4;
 
 fn executed_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
     let step = history.run.last_step();
-    let code =
-        step.map_or_else(Vec::new, |step| executed_lines(&history.view.marking_commands(), step));
+    let code = step.map_or_else(Vec::new, |step| {
+        executed_lines(&history.view.with_colored_command_names(), step)
+    });
     if code.is_empty() {
         return vec![Line::styled("This step ran no protocol code.", DIM)];
     }
@@ -280,7 +281,7 @@ pub(super) fn code_rows_by_handler(code: &[ExecutedLine], width: u16) -> Vec<Vec
     let rows_of = |line: &ExecutedLine| {
         let bar = match line.status {
             LineStatus::Ran => "▌ ",
-            LineStatus::OnlyTested | LineStatus::Skipped | LineStatus::Pending => "  ",
+            LineStatus::ConditionFalse | LineStatus::Skipped | LineStatus::Pending => "  ",
         };
         let mut rows = annotated_code_rows(line, column, width.saturating_sub(2), BOLD);
         for row in &mut rows {
@@ -326,8 +327,8 @@ fn annotated_code_rows(
         wrap_with_hanging_indent(&with_no_break_spaces_in_brackets(line.text), width, &indent);
     let mut is_past_condition = false;
     let styled = |row: String| match line.status {
-        LineStatus::OnlyTested if is_past_condition => Line::from(Span::styled(row, DIM)),
-        LineStatus::OnlyTested => {
+        LineStatus::ConditionFalse if is_past_condition => Line::from(Span::styled(row, DIM)),
+        LineStatus::ConditionFalse => {
             let (condition, body) =
                 row.split_at(row.find(':').map_or(row.len(), |colon| colon + 1));
             is_past_condition = condition.ends_with(':');
@@ -376,7 +377,7 @@ fn state_tab_lines(
     device: InputDevice,
     width: u16,
 ) -> Vec<Line<'static>> {
-    let (world, view) = (history.world(), history.view.marking_commands());
+    let (world, view) = (history.world(), history.view.with_colored_command_names());
     let actor = history.run.last_action().and_then(|action| action.involved_processes().next());
     let inspected = inspected.filter(|process| world.cluster().contains(*process));
     let process = inspected.or(actor).unwrap_or(LeaderId(0).into());
@@ -440,7 +441,7 @@ pub(super) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Lin
     let max_entries = usize::from(height / 5).max(MIN_LISTED_COSTS);
     let costs = history.run.costs();
     let row = |name: String, style: Style, cost: &MessageCost| {
-        let delays = match (cost.message_delays, cost.election_delays) {
+        let delays = match (cost.message_delays_to_complete, cost.election_delays) {
             (None, _) => "-".to_owned(),
             (Some(total), 0) => total.to_string(),
             (Some(total), during_election) => {

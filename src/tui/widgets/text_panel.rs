@@ -151,7 +151,7 @@ pub(super) fn draw_grade(grade: Option<Grade>, row: Rect, buf: &mut Buffer) {
 
 const fn symbol_and_fill(grade: Grade) -> (char, Style) {
     match grade {
-        Grade::Right | Grade::Solved | Grade::Done => ('✓', SUCCESS_FILL),
+        Grade::Right | Grade::Solved | Grade::EndOfImpossibleTask => ('✓', SUCCESS_FILL),
         Grade::Wrong | Grade::Mistake => ('✗', VIOLATION),
     }
 }

@@ -9,7 +9,7 @@ use paxoscope::engine::sim::rng::Rng;
 use tempfile::{TempDir, tempdir};
 
 use crate::common::pty::Terminal;
-use crate::rounds;
+use crate::scaled_case_count;
 
 fn start(args: &[&str], ready: &str) -> (TempDir, Terminal) {
     let data = tempdir().unwrap();
@@ -147,7 +147,7 @@ fn random_bytes_do_not_crash() {
     // Leave out Ctrl-C, Ctrl-Z, `q` and `S`, which would quit, suspend, or save to a random path.
     let mut alphabet: Vec<u8> = (0..=u8::MAX).collect();
     alphabet.retain(|byte| !b"\x03\x1aqS".contains(byte));
-    for seed in 0..rounds(10) {
+    for seed in 0..scaled_case_count(10) {
         let mut rng = Rng::new(seed);
         let mut bytes = Vec::new();
         for _ in 0..2_000 {

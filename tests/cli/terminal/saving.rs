@@ -377,7 +377,7 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
         window
     };
     let mut windows = vec![open(), open()];
-    let rounds = crate::rounds(6);
+    let rounds = crate::scaled_case_count(6);
     for round in 0..rounds {
         let mut window = windows.remove(rng.next_below(2));
         for _ in 0..15 {

@@ -20,7 +20,7 @@ use paxoscope::engine::sim::{
 };
 use paxoscope::engine::syntax::{Scenario, format_action, parse_actions, parse_reach, parse_ron};
 
-use crate::{all_rounds, rounds, sample, scaled};
+use crate::{full_case_count, reduced_in_debug_build, sample_in_debug_build, scaled_case_count};
 
 /// A search that hits this limit is inconclusive and tests nothing, so a debug build gives up
 /// early.
@@ -357,7 +357,7 @@ fn variation(goal: &Goal, rng: &mut Rng) -> Goal {
     };
     let entries = Vec::from_iter(wanted.by_acceptor.clone());
     let (&(acceptor, _), &(_, other)) = (rng.pick(&entries).unwrap(), rng.pick(&entries).unwrap());
-    let command = CommandId::lettered(rng.next_below(3) as u16);
+    let command = CommandId::with_default_name(rng.next_below(3) as u16);
     match other {
         Some((ballot, _)) => wanted.by_acceptor.insert(acceptor, Some((ballot, command))),
         None => wanted.by_acceptor.remove(&acceptor),
@@ -381,8 +381,8 @@ impl OutcomeCounts {
         }
         // A search that can't be exhaustive, as with a bug, must merely not rule the goal out. A
         // short search is enough to check that.
-        let can_rule_out = BallotSearch::can_rule_out(&case.start);
-        let max_steps = if can_rule_out { MAX_STEPS } else { MAX_STEPS / 10 };
+        let can_be_exhaustive = BallotSearch::can_be_exhaustive(&case.start);
+        let max_steps = if can_be_exhaustive { MAX_STEPS } else { MAX_STEPS / 10 };
         match search_and_replay(&case.start, goal, max_steps) {
             SearchOutcome::Found { .. } => self.found += 1,
             SearchOutcome::LimitReached => self.inconclusive += 1,
@@ -397,7 +397,7 @@ impl OutcomeCounts {
 #[test]
 fn states_that_random_runs_reach_are_never_ruled_out() {
     let mut counts = OutcomeCounts::default();
-    for seed in 0..rounds(24) {
+    for seed in 0..scaled_case_count(24) {
         let rng = &mut Rng::new(seed);
         let mut case = random_case(seed, 3 + usize::from(seed % 8 == 0), rng);
         let mut end = case.start.clone();
@@ -418,18 +418,18 @@ fn states_that_random_runs_reach_are_never_ruled_out() {
 }
 
 /// An outage is a crash or a partition. `Verdict::No` must hold even if the outage ends, whereas
-/// `Verdict::NotWhile` only has to hold while it lasts.
+/// `Verdict::NoDuringOutages` only has to hold while it lasts.
 #[test]
 fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
     let (mut blamed, mut reached_during_outage) = (0, 0);
-    for seed in 0..all_rounds(24) {
+    for seed in 0..full_case_count(24) {
         let rng = &mut Rng::new(seed);
         let mut start = state_after("cluster: (replicas: 1)", "");
         let mut lines = take_random_steps(&mut start, rng.next_below(20), rng);
         lines.extend(begin_outage(&mut start, rng));
         let mut end = start.clone();
         take_random_steps(&mut end, 8, rng);
-        // A goal that is reached during the outage must not get `NotWhile`.
+        // A goal that is reached during the outage must not get `NoDuringOutages`.
         let outages_in = |state: &State| {
             let world = &state.world;
             let down = world.cluster().processes().filter(|process| !world.is_up(*process));
@@ -438,7 +438,7 @@ fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
         if outages_in(&end) == outages_in(&start) {
             for goal in goals_reached_in(&end, &start) {
                 let verdict = ReachabilityCheck::new(&start, &goal).run_to_completion();
-                let is_blamed = matches!(verdict, Verdict::NotWhile(_));
+                let is_blamed = matches!(verdict, Verdict::NoDuringOutages(_));
                 assert!(!is_blamed, "seed {seed}: {goal:?} after {lines:?}");
                 reached_during_outage += 1;
             }
@@ -449,7 +449,7 @@ fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
             let verdict = ReachabilityCheck::new(&start, &goal).run_to_completion();
             let is_ruled_out = matches!(verdict, Verdict::No(_));
             assert!(!is_ruled_out, "seed {seed}: {goal:?} after {lines:?}");
-            blamed += u32::from(matches!(verdict, Verdict::NotWhile(_)));
+            blamed += u32::from(matches!(verdict, Verdict::NoDuringOutages(_)));
         }
     }
     assert!(blamed > 2, "{blamed}");
@@ -480,7 +480,7 @@ fn unreduced_search(start: &State, kinds: &[ActionKind], max_states: usize) -> V
 
 #[test]
 fn search_agrees_with_the_unreduced_search() {
-    compare_with_the_unreduced_search(all_rounds(10));
+    compare_with_the_unreduced_search(full_case_count(10));
 }
 
 #[test]
@@ -547,7 +547,7 @@ fn check_equal_fingerprints(
     max_pairs: usize,
     description: &str,
 ) -> usize {
-    let root = BallotSearch::new(start, goal, 0).unwrap().next_root();
+    let root = BallotSearch::new(start, goal, 0).unwrap().first_run_of_next_pass();
     let mut known: BTreeMap<u64, (Option<Ballot>, BTreeSet<Option<u64>>)> = BTreeMap::new();
     // Depth first, so that even a short check gets to states with many votes.
     let mut stack = Vec::from_iter(root);
@@ -575,9 +575,11 @@ fn check_equal_fingerprints(
 
 #[test]
 fn runs_with_the_same_fingerprint_have_the_same_successors() {
-    for (fields, actions) in
-        sample([("", ""), ("", "partition L0 | A0, L1 | A1"), ("options: (phase1_quorum: 1)", "")])
-    {
+    for (fields, actions) in sample_in_debug_build([
+        ("", ""),
+        ("", "partition L0 | A0, L1 | A1"),
+        ("options: (phase1_quorum: 1)", ""),
+    ]) {
         let start = state_after(fields, actions);
         let description = format!("{fields}{actions}");
         assert!(
@@ -590,7 +592,7 @@ fn runs_with_the_same_fingerprint_have_the_same_successors() {
 #[test]
 fn random_runs_with_the_same_fingerprint_have_the_same_successors() {
     let mut pairs = 0;
-    for seed in 0..rounds(12) {
+    for seed in 0..scaled_case_count(12) {
         let rng = &mut Rng::new(seed);
         let case = random_case(seed, 3, rng);
         let mut end = case.start.clone();
@@ -601,11 +603,11 @@ fn random_runs_with_the_same_fingerprint_have_the_same_successors() {
         let Some(goal) = rng.pick(&goals) else {
             continue;
         };
-        if BallotSearch::can_rule_out(&case.start) {
+        if BallotSearch::can_be_exhaustive(&case.start) {
             let description = format!("{goal:?}\n{}", case.description);
             pairs += check_equal_fingerprints(&case.start, goal, MAX_STEPS / 40, &description);
         }
     }
     println!("{pairs} pairs");
-    assert!(pairs > scaled(100));
+    assert!(pairs > reduced_in_debug_build(100));
 }

@@ -14,8 +14,8 @@ use paxoscope::engine::syntax::{Scenario, format_action};
 use super::env_or;
 use super::random_case::{Case, random_case};
 use super::stateright_model::{allowed_actions, parse_allowance, parse_budget};
-use crate::all_rounds;
 use crate::common::playback::Playback;
+use crate::full_case_count;
 
 const MAX_NAIVE_STATES: usize = if cfg!(debug_assertions) { 250 } else { 2_000 };
 
@@ -150,7 +150,7 @@ fn check_seeds(first: u64, count: u64) {
 
 #[test]
 fn checker_agrees_with_naive_search() {
-    check_seeds(500, all_rounds(50));
+    check_seeds(500, full_case_count(50));
 }
 
 /// Set `FIRST_SEED` and `CASES` in the environment to check other cases.

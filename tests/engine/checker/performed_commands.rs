@@ -8,7 +8,7 @@ use paxoscope::engine::sim::{Action, Pattern, Predicate, State, World};
 use paxoscope::engine::syntax::Scenario;
 
 use super::stateright_model::{Allowance, parse_allowance};
-use crate::{rounds, scaled};
+use crate::{reduced_in_debug_build, scaled_case_count};
 
 /// The verdict must hold however often these actions occur.
 const UNLIMITED_FAULTS: &str = "duplicate=*,crash=*,restart=*,resend=*";
@@ -20,7 +20,7 @@ fn goals_with_performed_commands(state: &State) -> Vec<Goal> {
         let chosen = |slot| Predicate::Chosen(Pattern::Exact(Slot(slot)), Pattern::Exact(command));
         goals.extend([1, 2, 3].map(chosen).map(Goal::Predicate));
     }
-    goals.retain(|goal| goal.performed_command(state).is_some());
+    goals.retain(|goal| goal.command_never_proposed_again(state).is_some());
     goals
 }
 
@@ -50,7 +50,7 @@ fn performed_command_is_never_chosen_for_another_slot() {
     let setup = Scenario::parse("performed", text).unwrap().setup().unwrap();
     let faults = parse_allowance(&format!("{UNLIMITED_FAULTS},submit,elect=*"));
     let mut ruled_out_count = 0;
-    for seed in 0..rounds(30) {
+    for seed in 0..scaled_case_count(30) {
         let rng = &mut Rng::new(seed);
         let mut state = State::new(&setup).unwrap();
         let mut allowance = parse_allowance("submit,elect=2,duplicate,resend");
@@ -70,5 +70,8 @@ fn performed_command_is_never_chosen_for_another_slot() {
         }
         ruled_out_count += goals.len();
     }
-    assert!(ruled_out_count > scaled(30), "only {ruled_out_count} goals were ruled out");
+    assert!(
+        ruled_out_count > reduced_in_debug_build(30),
+        "only {ruled_out_count} goals were ruled out"
+    );
 }

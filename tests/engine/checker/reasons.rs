@@ -22,7 +22,7 @@ use paxoscope::engine::syntax::parse_actions;
 
 use super::ballot_search::{begin_outage, end_outages, parse_goal, state_after, take_random_steps};
 use super::env_or;
-use crate::{all_rounds, rounds};
+use crate::{full_case_count, scaled_case_count};
 
 const SLOT: Slot = Slot(1);
 
@@ -95,7 +95,7 @@ fn random_question(start: &State, rng: &mut Rng) -> HighestPValues {
             seqnum: highest_round.saturating_sub(1) + rng.next_below(3) as u32,
             leader: LeaderId(rng.next_below(world.leaders().len()) as u8),
         };
-        commands.insert(ballot, CommandId::lettered(rng.next_below(3) as u16));
+        commands.insert(ballot, CommandId::with_default_name(rng.next_below(3) as u16));
     }
     let pvalues = Vec::from_iter(commands);
     let mut by_acceptor = BTreeMap::new();
@@ -103,7 +103,7 @@ fn random_question(start: &State, rng: &mut Rng) -> HighestPValues {
         let current = HighestPValues::of_acceptor(world, acceptor);
         let (ballot, command) = *rng.pick(&pvalues).unwrap();
         let wanted = match rng.next_below(30) {
-            0 => Some((ballot, CommandId::lettered(3))),
+            0 => Some((ballot, CommandId::with_default_name(3))),
             1 => None,
             2..=4 => continue,
             5..=7 => current,
@@ -135,8 +135,8 @@ impl Case {
     fn statements_hold(&self, reason: &Reason) -> bool {
         let world = &self.start.world;
         match *reason {
-            Reason::Performed(_) | Reason::Standby(_) => false,
-            Reason::TwoCommands([one, other]) => {
+            Reason::AlreadyPerformed(_) | Reason::StandbyAcceptor(_) => false,
+            Reason::TwoCommandsInBallot([one, other]) => {
                 let differ = one.ballot == other.ballot && one.command != other.command;
                 differ && self.is_asked(one) && self.is_asked(other)
             }
@@ -153,7 +153,7 @@ impl Case {
                 let is_adopted = self.ballot_num(acceptor) == Some(adopted);
                 is_adopted && adopted > asked.ballot && self.has_yet_to_vote(acceptor, asked)
             }
-            Reason::Abandoned(asked) => {
+            Reason::BallotAbandoned(asked) => {
                 let leader = &world.leader(asked.ballot.leader).unwrap().state;
                 self.proposed_in(asked.ballot).is_none()
                     && (leader.ballot_num >= asked.ballot && self.can_never_be_active(asked.ballot))
@@ -187,7 +187,9 @@ impl Case {
             Reason::NoQuorumLeft { refusers, asked } => {
                 self.all_refuse(refusers, asked) && self.every_quorum_intersects(refusers)
             }
-            Reason::OwnProposal { proposal, asked } => self.must_propose_own(proposal, asked),
+            Reason::LeaderKeepsOwnProposal { proposal, asked } => {
+                self.must_propose_own(proposal, asked)
+            }
         }
     }
 
@@ -395,7 +397,7 @@ fn restart_count(actions: &[Action]) -> usize {
 #[test]
 fn every_statement_of_a_reason_is_true_of_the_state() {
     let mut kinds = BTreeMap::new();
-    for seed in 0..all_rounds(2_000) {
+    for seed in 0..full_case_count(2_000) {
         let case = random_case(seed, 3..=5);
         if let Some(reason) = Reason::find(&case.start, &case.goal()) {
             let description = &case.description;
@@ -409,7 +411,7 @@ fn every_statement_of_a_reason_is_true_of_the_state() {
 
 #[test]
 fn states_that_random_runs_reach_have_no_reason_against_them() {
-    for seed in 0..rounds(60) {
+    for seed in 0..scaled_case_count(60) {
         let rng = &mut Rng::new(seed);
         let mut states = vec![random_case(seed, 3..=5).start];
         let mut end = states[0].clone();
@@ -482,7 +484,7 @@ fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max
 
 #[test]
 fn reasons_and_built_runs_agree_with_the_search() {
-    compare_with_search(0..rounds(80), &(3..=3), 3_000);
+    compare_with_search(0..scaled_case_count(80), &(3..=3), 3_000);
 }
 
 /// Set `FIRST_SEED` and `CASES` in the environment to check other questions.
@@ -522,7 +524,7 @@ fn outage_that_keeps_a_p2a_from_its_acceptor_is_blamed_without_a_search() {
         let goal = parse_goal(&start, "A0 1.0 A, A1 2.0 B, A2 3.0 C, A6 4.1 A");
         let mut check = ReachabilityCheck::new(&start, &goal);
         let verdict = (0..3).find_map(|_| check.advance(0));
-        assert_eq!(verdict, Some(Verdict::NotWhile(vec![outage])), "{faults}");
+        assert_eq!(verdict, Some(Verdict::NoDuringOutages(vec![outage])), "{faults}");
     }
 }
 
@@ -609,9 +611,9 @@ fn rebuilt_summary(start: &State, run: &[Action], pvalue: PValue) -> BallotSumma
                 .count()
         };
         if !has_proposed(&state) && proposal_count(&state) > proposal_count(&before) {
-            origin.forgotten = None;
+            origin.forgotten_command = None;
         } else if !has_proposed(&state) && old_proposal.is_some() && new_proposal.is_none() {
-            origin.forgotten = old_proposal.copied();
+            origin.forgotten_command = old_proposal.copied();
         }
         let new_voters = state.history().voters(&pvalue);
         for voter in new_voters.iter() {
@@ -630,17 +632,17 @@ fn rebuilt_summary(start: &State, run: &[Action], pvalue: PValue) -> BallotSumma
             (&envelope.message, envelope.from)
             && let Some(scout) = old.scouts.get(&ballot).filter(|_| *request == ballot)
         {
-            origin.heard = start
+            origin.heard_from = start
                 .world
                 .cluster()
                 .acceptors()
                 .filter(|&id| id == from || !scout.waitfor.contains(id))
                 .collect();
-            origin.reported = highest(&scout.pvalues).max(highest(accepted));
+            origin.highest_reported_ballot = highest(&scout.pvalues).max(highest(accepted));
         } else if let Message::Adopted { ballot: adopted, pvalues, .. } = &envelope.message
             && *adopted == ballot
         {
-            origin.reported = highest(pvalues);
+            origin.highest_reported_ballot = highest(pvalues);
         }
     }
     BallotSummary { pvalue, origin: (!has_proposed(start)).then_some(origin), voters, last_step }
@@ -662,14 +664,14 @@ fn checked_summaries(case: &Case, run: &[Action]) -> Vec<BallotSummary> {
 #[test]
 fn summary_of_each_ballot_can_be_rebuilt_from_the_run() {
     let mut origins = Vec::new();
-    for seed in 0..rounds(200) {
+    for seed in 0..scaled_case_count(200) {
         let case = random_case(seed, 3..=5);
         if let Some(run) = built_run(&case.start, &case.goal()) {
             origins.extend(checked_summaries(&case, &run).iter().map(|summary| summary.origin));
         }
     }
-    assert!(origins.iter().flatten().any(|origin| origin.forgotten.is_some()));
-    assert!(origins.iter().flatten().any(|origin| origin.reported.is_some()));
+    assert!(origins.iter().flatten().any(|origin| origin.forgotten_command.is_some()));
+    assert!(origins.iter().flatten().any(|origin| origin.highest_reported_ballot.is_some()));
 }
 
 /// Returns what L0 must propose if it restarts and is elected by `quorum`.
@@ -720,8 +722,8 @@ impl Case {
         let counts = self.wanted.by_acceptor.values().flatten().counts();
         let is_shared = counts.values().any(|&count| count >= size);
         let without_vote = self.wanted.by_acceptor.values().filter(|vote| vote.is_none()).count();
-        let has_too_few_voters =
-            end.world.acceptors().len() - without_vote < size && !self.start.monitor.has_deviated();
+        let has_too_few_voters = end.world.acceptors().len() - without_vote < size
+            && !self.start.monitor.has_deviated_from_correct_paxos();
         let (kind, expected) = match &chosen[..] {
             [] if has_too_few_voters => ("too few voters", "Nothing is chosen".to_owned()),
             [] => ("nothing", "This run chooses nothing, but".to_owned()),
@@ -769,14 +771,14 @@ impl Case {
 #[test]
 fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
     let mut kinds = Vec::new();
-    for seed in 0..all_rounds(700) {
+    for seed in 0..full_case_count(700) {
         let case = random_case(seed, 3..=5);
         let (start, goal) = (&case.start, &case.goal());
         let Some(run) = built_run(start, goal).filter(|run| !run.is_empty()) else {
             continue;
         };
         let end = final_state(start, &run);
-        let writer = VerdictWriter { goal, clause: "", start, question: None };
+        let writer = VerdictWriter { goal, goal_clause: "", start, question: None };
         let sentences = writer.write(&Verdict::Yes(run)).conclusions;
         kinds.push([
             case.check_what_is_chosen(&sentences[0], &end),

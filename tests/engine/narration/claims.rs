@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use paxoscope::engine::narration::{
-    SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step, process_status_wordings,
+    SUMMARY_WIDTH, ViewOptions, describe_upcoming_action, narrate_step, process_status_wordings,
     summarize_step,
 };
 use paxoscope::engine::protocol::{
@@ -41,7 +41,7 @@ fn check_short_texts(step: &Step, involved_names: &BTreeSet<String>) {
     assert!(summary.width() <= SUMMARY_WIDTH, "{summary}");
     let is_option = matches!(step.action, Action::SetOption(_));
     assert!(is_option || !summary.ends_with('…'), "{summary}");
-    let next = describe_action(view, &step.before.world, &step.action);
+    let next = describe_upcoming_action(view, &step.before.world, &step.action);
     for text in [&summary, &next] {
         TextChecker { step, text }.check_names(involved_names);
     }

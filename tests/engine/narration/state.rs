@@ -11,8 +11,8 @@ use super::{
     L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVAL_PROPOSALS, Run, default_view, view_showing_only,
 };
 
-const A: CommandId = CommandId::lettered(0);
-const B: CommandId = CommandId::lettered(1);
+const A: CommandId = CommandId::with_default_name(0);
+const B: CommandId = CommandId::with_default_name(1);
 
 /// Returns the text that says which replies the leader `process` has received and still needs.
 fn reply_status(run: &Run, view: &ViewOptions, process: &str) -> String {
@@ -180,7 +180,7 @@ fn replica_loses(field: &str) -> Run {
 #[test]
 fn log_grid_shows_no_gap_where_a_replica_has_forgotten_its_position() {
     let grid = LogGrid::new(&replica_loses("slot_out").state, Slot(1), 1);
-    assert_eq!(grid.rows[0], [LogCell::Repeated(A)]);
+    assert_eq!(grid.rows[0], [LogCell::ToPerformAgain(A)]);
 }
 
 #[test]

@@ -4,7 +4,8 @@ use std::fmt::Write;
 
 use insta::assert_snapshot;
 use paxoscope::engine::narration::{
-    HideableConcept, describe_action, narrate_step, preview_action_narration, summarize_step,
+    HideableConcept, describe_upcoming_action, narrate_step, preview_action_narration,
+    summarize_step,
 };
 use paxoscope::engine::sim::Detail;
 
@@ -19,7 +20,7 @@ fn transcript(mut run: Run, script: &str) -> String {
         let step = run.play(line).unwrap();
         let world = &step.before.world;
         let mut rows = vec![
-            ("next", describe_action(&default_view(), world, &step.action)),
+            ("next", describe_upcoming_action(&default_view(), world, &step.action)),
             ("last", narrate_step(&default_view(), &step)),
             ("event", summarize_step(&default_view(), &step)),
         ];
@@ -255,7 +256,7 @@ fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
     let correct = "L1 wins. It must propose A, not B, because A0 reported ⟨0.0, 1, A⟩.";
     let mut view = default_view();
     assert_eq!(narrate_step(&view, &step), format!("{actual} In correct Paxos: {correct}"));
-    view.hide_concept(HideableConcept::Rules);
+    view.hide_concept(HideableConcept::RuleChanges);
     assert_eq!(narrate_step(&view, &step), actual);
 }
 

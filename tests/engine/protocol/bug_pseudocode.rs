@@ -66,7 +66,7 @@ fn first_buggy_step(bug: Bug) -> Step {
     Playback::new(&scenario)
         .unwrap()
         .map(Result::unwrap)
-        .find(|step| step.after.monitor.has_deviated())
+        .find(|step| step.after.monitor.has_deviated_from_correct_paxos())
         .unwrap_or_else(|| panic!("{bug} has no effect"))
 }
 

@@ -81,7 +81,7 @@ fn scenario(name: &str) -> Scenario {
 fn without_bugs(mut scenario: Scenario) -> Scenario {
     let options = &mut scenario.options;
     options.bugs.clear();
-    options.stable = StableField::REQUIRED.into();
+    options.stable = StableField::MUST_SURVIVE_CRASH.into();
     options.lower_p2b = OnLowerP2b::Ignore;
     scenario
 }
@@ -261,18 +261,18 @@ fn accept_lower_accepts_lower_ballots_but_not_higher_ones() {
 fn enabled_bug_is_a_deviation_only_once_it_has_an_effect() {
     let mut run = Run::new("options: (bugs: [forget_ballot])");
     run.apply("elect L0; deliver L0>A0; restart A1");
-    assert!(!run.state.monitor.has_deviated());
+    assert!(!run.state.monitor.has_deviated_from_correct_paxos());
     run.apply("restart A0");
-    assert!(run.state.monitor.has_deviated());
+    assert!(run.state.monitor.has_deviated_from_correct_paxos());
     run.apply("option bugs -forget_ballot; deliver L0>A1");
-    assert!(run.state.monitor.has_deviated());
+    assert!(run.state.monitor.has_deviated_from_correct_paxos());
 }
 
 #[test]
 fn initial_state_deviates_only_if_a_bug_has_changed_it() {
     let deviates = |bug: &Bug| {
         let fields = format!("cluster: (acceptors: 4), options: (start: run, bugs: [{bug}])");
-        Run::new(&fields).state.monitor.has_deviated()
+        Run::new(&fields).state.monitor.has_deviated_from_correct_paxos()
     };
     let bugs: Vec<Bug> = Bug::ALL.iter().copied().filter(deviates).collect();
     assert_eq!(bugs, [Bug::NoTiebreak]);

@@ -7,8 +7,8 @@ use std::fmt::Write;
 use paxoscope::engine::narration::pseudocode::executed_lines;
 use paxoscope::engine::narration::{ViewOptions, narrate_step};
 use paxoscope::engine::protocol::{
-    AcceptorBranch, ClientBranch, CollectionBranch, CommanderBranch, HandlerBranch, LeaderBranch,
-    ProcessId, ReplicaBranch, ScoutBranch,
+    AcceptorBranch, ClientBranch, CommanderBranch, GarbageCollectionBranch, HandlerBranch,
+    LeaderBranch, ProcessId, ReplicaBranch, ScoutBranch,
 };
 use paxoscope::engine::sim::{Event, FieldValue, Step, process_fields};
 use paxoscope::engine::syntax::{Scenario, format_message};
@@ -145,7 +145,7 @@ fn table_covers_every_branch() {
         ScoutBranch::VARIANTS,
         CommanderBranch::VARIANTS,
         AcceptorBranch::VARIANTS,
-        CollectionBranch::VARIANTS,
+        GarbageCollectionBranch::VARIANTS,
     ];
     let branches = branches.concat().into_iter().map(str::to_owned);
     assert_eq!(covered, branches.collect());

@@ -24,7 +24,7 @@ use strum::VariantArray;
 
 use super::run::{Run, load_counterexample};
 use crate::common::random_run::{Schedule, pending_command};
-use crate::rounds;
+use crate::scaled_case_count;
 
 /// Returns a run with a window of 2 in which `command` has been performed in slot 1.
 fn after_reconfiguration(standby: u8, command: &str) -> Run {
@@ -207,7 +207,7 @@ fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
         }
         let start = now;
         now += Duration::from_secs(8);
-        simulation.run_before(now).unwrap();
+        simulation.run_until_just_before(now).unwrap();
         let completed = simulation.clock().measure(start..now).commands;
         assert!(completed >= 3, "{completed} commands after {text}");
     }
@@ -325,7 +325,7 @@ fn random_run(setup: &Setup, seed: u64) -> (State, Vec<Action>) {
             }
             // With `lower_p2b: exit`, a commander may abandon its slot until the next election, so
             // the run might not recover.
-            Action::SetOption(OptionChange::Select(value))
+            Action::SetOption(OptionChange::SetValue(value))
                 if value.option().name == "lower_p2b" =>
             {
                 continue;
@@ -388,7 +388,7 @@ fn check_random_runs(runs: u64) {
 
 #[test]
 fn random_runs_with_faults_keep_all_invariants_and_recover() {
-    check_random_runs(rounds(10));
+    check_random_runs(scaled_case_count(10));
 }
 
 #[test]

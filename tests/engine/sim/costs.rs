@@ -41,7 +41,7 @@ fn costs_match_the_formulas() {
         let (n, r, l) = (u64::from(n), u64::from(r), u64::from(l));
         for (command, cost) in &run.costs().commands {
             assert_eq!(
-                (cost.messages, cost.message_delays),
+                (cost.messages, cost.message_delays_to_complete),
                 (3 * r + r * l + 2 * n, Some(6)),
                 "{cluster:?} {command}"
             );
@@ -52,13 +52,16 @@ fn costs_match_the_formulas() {
         assert_eq!((costs.commands.len() as u64, costs.elections.len()), (command_count, 2));
         for cost in costs.commands.values() {
             assert_eq!(
-                (cost.messages, cost.message_delays),
+                (cost.messages, cost.message_delays_to_complete),
                 (3 * r + r * l + 2 * n, Some(6)),
                 "{cluster:?}"
             );
         }
-        let elections: Vec<_> =
-            costs.elections.values().map(|cost| (cost.messages, cost.message_delays)).collect();
+        let elections: Vec<_> = costs
+            .elections
+            .values()
+            .map(|cost| (cost.messages, cost.message_delays_to_complete))
+            .collect();
         let reproposals = command_count * (2 * n + r);
         assert_eq!(elections, [(2 * n, Some(2)), (2 * n + reproposals, Some(2))], "{cluster:?}");
     }
@@ -72,7 +75,10 @@ fn messages_within_a_server_are_free() {
         run.apply(Action::StartElection(LeaderId(0))).unwrap();
         deliver_all(&mut run);
         request(&mut run, 0);
-        assert_eq!(run.costs().commands[&CommandId::lettered(0)].messages, expected_messages);
+        assert_eq!(
+            run.costs().commands[&CommandId::with_default_name(0)].messages,
+            expected_messages
+        );
         assert_eq!(
             run.costs().elections.values().next().unwrap().messages,
             2 * (u64::from(servers) - 1)
@@ -106,7 +112,8 @@ const RESPONDED: [&str; 2] = ["deliver L0>R0 decision", "deliver R0>C0 response"
 #[test]
 fn waiting_counts_toward_message_delays() {
     let delays = |parts: &[&[&str]]| {
-        run_after(&parts.concat()).costs().commands[&CommandId::lettered(0)].message_delays
+        run_after(&parts.concat()).costs().commands[&CommandId::with_default_name(0)]
+            .message_delays_to_complete
     };
     assert_eq!(delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]), Some(6));
     assert_eq!(
@@ -115,7 +122,8 @@ fn waiting_counts_toward_message_delays() {
         "phase 1 adds two delays"
     );
     let election_delays = |parts: &[&[&str]]| {
-        run_after(&parts.concat()).costs().commands[&CommandId::lettered(0)].election_delays
+        run_after(&parts.concat()).costs().commands[&CommandId::with_default_name(0)]
+            .election_delays
     };
     assert_eq!(election_delays(&[&PROPOSED, &ELECTED, &ACCEPTED, &RESPONDED]), 2);
     assert_eq!(election_delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]), 0);
@@ -164,7 +172,8 @@ fn unfinished_election_has_no_delay_count() {
     ];
     let ballot = |seqnum| Ballot { seqnum, leader: LeaderId(0) };
     assert_eq!(
-        [0, 1].map(|seqnum| run_after(&lines).costs().elections[&ballot(seqnum)].message_delays),
+        [0, 1].map(|seqnum| run_after(&lines).costs().elections[&ballot(seqnum)]
+            .message_delays_to_complete),
         [None, None]
     );
 }
@@ -174,7 +183,9 @@ fn costs_lesson_quotes_the_measured_numbers() {
     let (mut commands, mut elections) = (BTreeSet::new(), BTreeSet::new());
     for frame in lesson_frames(&lesson("costs")).unwrap() {
         let costs = frame.run.costs();
-        commands.extend(costs.commands.values().map(|cost| (cost.messages, cost.message_delays)));
+        commands.extend(
+            costs.commands.values().map(|cost| (cost.messages, cost.message_delays_to_complete)),
+        );
         elections.extend(costs.elections.values().map(|cost| cost.messages));
     }
     assert!(commands.contains(&(14, Some(6))), "{commands:?}");

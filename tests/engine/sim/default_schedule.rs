@@ -146,7 +146,7 @@ fn commander_that_exits_without_a_decision_is_diagnosed() {
     let mut run = after_missed_p1a("exit");
     follow_schedule(&mut run, CommandSubmissionMode::Manual, |_| false);
     let cause = WaitForReply::find(run.world()).unwrap().cause;
-    assert_eq!(cause, WaitCause::Abandoned(LeaderId(0)));
+    assert_eq!(cause, WaitCause::CommanderExited(LeaderId(0)));
 }
 
 #[test]
@@ -182,8 +182,8 @@ fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
             return;
         }
         let progress = Progress::of(run.state(), None);
-        let (Progress::Stuck(NewCommandBlocker::HeldBack(_, leader, _))
-        | Progress::AtRisk(NewCommandBlocker::HeldBack(_, leader, _))) = progress
+        let (Progress::Stuck(NewCommandBlocker::DefersToBlockedLeader(_, leader, _))
+        | Progress::AtRisk(NewCommandBlocker::DefersToBlockedLeader(_, leader, _))) = progress
         else {
             panic!("{progress:?}")
         };
@@ -198,7 +198,7 @@ fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
 fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available() {
     use ActionKind::{Crash, Drop, Duplicate, Partition, Resend};
     let mut available = 0;
-    let rounds = crate::rounds(60);
+    let rounds = crate::scaled_case_count(60);
     for seed in 0..rounds {
         let mut setup = random_setup(seed);
         if seed % 2 == 0 {
@@ -229,7 +229,7 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
 fn retired_acceptors_are_not_needed_after_random_faults() {
     use ActionKind::{Crash, Drop, Duplicate, Resend};
     let mut retired = 0;
-    for seed in 0..crate::rounds(15) {
+    for seed in 0..crate::scaled_case_count(15) {
         println!("seed {seed}");
         let mut run = RunTree::new(reconfigurable_setup(seed)).unwrap();
         let mut schedule = Schedule::new(seed, [Crash, Drop, Duplicate, Resend]);
@@ -257,5 +257,5 @@ fn retired_acceptors_are_not_needed_after_random_faults() {
         }
         complete_commands(&mut run, 1);
     }
-    assert!(retired > crate::scaled(5), "{retired}");
+    assert!(retired > crate::reduced_in_debug_build(5), "{retired}");
 }

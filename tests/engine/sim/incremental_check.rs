@@ -12,7 +12,7 @@ use paxoscope::engine::sim::{
 };
 
 use crate::common::random_run::Schedule;
-use crate::{STRIDE, rounds, sample};
+use crate::{STRIDE, sample_in_debug_build, scaled_case_count};
 
 const STEPS: usize = 500;
 
@@ -21,13 +21,14 @@ fn sabotage(state: &State, rng: &mut Rng) -> Action {
     let machines: Vec<_> = Machine::all(state.world.cluster()).collect();
     let bug = *rng.pick(Bug::ALL).unwrap();
     let field = *rng.pick(StableField::ALL).unwrap();
-    let values: Vec<_> = ProtocolOption::selectable().flat_map(ProtocolOption::values).collect();
+    let values: Vec<_> =
+        ProtocolOption::selectable_during_run().flat_map(ProtocolOption::values).collect();
     Action::SetOption(match rng.next_below(15) {
         0 => OptionChange::Bugs(SetChange::Add(bug)),
         1 => OptionChange::Bugs(SetChange::Remove(bug)),
         2 | 3 => OptionChange::Stable(SetChange::Remove(field)),
         4 => OptionChange::Stable(SetChange::Add(field)),
-        5..=7 => OptionChange::Select(*rng.pick(&values).unwrap()),
+        5..=7 => OptionChange::SetValue(*rng.pick(&values).unwrap()),
         8 | 9 => {
             let op = state.world.suggested_reconfiguration(MembershipChange::Grow);
             return Action::Submit(ClientId(0), op.unwrap_or(Op::Noop));
@@ -84,8 +85,8 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
 fn incremental_check_agrees_with_full_check_under_faults_and_bugs() {
     let mut violated = BTreeSet::new();
     let mut seeds = Rng::new(1);
-    for _ in 0..rounds(1) {
-        for &bug in sample(Bug::ALL) {
+    for _ in 0..scaled_case_count(1) {
+        for &bug in sample_in_debug_build(Bug::ALL) {
             violated.extend(compare_in_random_run(seeds.next_u64(), bug, false));
             violated.extend(compare_in_random_run(seeds.next_u64(), bug, true));
         }

@@ -162,7 +162,7 @@ fn check_every_command_is_performed(seed: u64, is_timed: bool) -> usize {
     let submitted = run.world().context().commands.len() as u16;
     let is_done = |world: &World| {
         let replicas = || world.replicas().iter().filter(|node| node.up);
-        (0..submitted).map(CommandId::lettered).all(|command| {
+        (0..submitted).map(CommandId::with_default_name).all(|command| {
             world.clients().iter().any(|client| client.state.responses.contains_key(&command))
                 && replicas().all(|replica| replica.state.results.contains_key(&command))
         })
@@ -179,7 +179,7 @@ fn check_every_command_is_performed(seed: u64, is_timed: bool) -> usize {
 #[test]
 fn every_command_is_performed_after_tolerated_crashes_and_healed_partitions() {
     for is_timed in [false, true] {
-        let rounds = crate::rounds(25);
+        let rounds = crate::scaled_case_count(25);
         let lost: usize =
             (0..rounds).map(|seed| check_every_command_is_performed(seed, is_timed)).sum();
         assert!(lost as u64 > 10 * rounds, "{lost}");

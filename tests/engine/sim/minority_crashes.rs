@@ -86,7 +86,7 @@ fn check_rolling_restart(seed: u64) {
     let acceptors: Vec<AcceptorId> = setup.cluster.acceptors().collect();
     let mut down: Vec<AcceptorId> = Vec::new();
     for time in (0..5).map(|round| seconds(4 * round)) {
-        simulation.run_before(time).unwrap();
+        simulation.run_until_just_before(time).unwrap();
         let mut actions = Vec::new();
         let is_at_limit = down.len() == acceptors.len() / 2;
         if is_at_limit {
@@ -101,14 +101,14 @@ fn check_rolling_restart(seed: u64) {
             simulation.apply_at(time, &action).unwrap();
         }
     }
-    simulation.run_before(seconds(20)).unwrap();
+    simulation.run_until_just_before(seconds(20)).unwrap();
     let gap = longest_gap(&simulation, 0, 20);
     assert!(gap <= seconds(2), "seed {seed}: {gap:?}");
 }
 
 #[test]
 fn rolling_restart_causes_no_gap_above_two_seconds() {
-    for seed in 0..crate::rounds(20) {
+    for seed in 0..crate::scaled_case_count(20) {
         check_rolling_restart(seed);
     }
 }
@@ -203,7 +203,7 @@ fn check_run_with_lasting_crashes(seed: u64) -> bool {
             simulation.apply_at(now, &Action::Restart(machine)).unwrap();
         }
         now += Duration::from_millis(rng.next_below(1_200) as u64);
-        simulation.run_before(now).unwrap();
+        simulation.run_until_just_before(now).unwrap();
     }
     while !machines.is_empty() {
         let machine = machines.swap_remove(rng.next_below(machines.len()));
@@ -220,7 +220,7 @@ fn check_run_with_lasting_crashes(seed: u64) -> bool {
     while (response_counts(&simulation).iter().zip(&before)).any(|(new, old)| new - old < 7) {
         assert!(now < deadline, "seed {seed}: service has stopped");
         now += seconds(1);
-        simulation.run_before(now).unwrap();
+        simulation.run_until_just_before(now).unwrap();
     }
     let violated = simulation.state().monitor.ever_violated_invariants();
     assert!(violated.is_empty(), "seed {seed}: {violated:?}");
@@ -236,7 +236,7 @@ fn check_runs_with_lasting_crashes(count: u64) {
 
 #[test]
 fn commands_keep_completing_while_a_minority_stays_down() {
-    check_runs_with_lasting_crashes(crate::rounds(30));
+    check_runs_with_lasting_crashes(crate::scaled_case_count(30));
 }
 
 #[test]

@@ -40,8 +40,8 @@ pub(super) fn reaches_majority(world: &World, leader: LeaderId) -> bool {
     let acceptors = world.context().acceptors_of(configuration);
     let reachable = acceptors.iter().filter(|&acceptor| {
         world.is_up(acceptor.into())
-            && world.are_connected(leader.into(), acceptor.into())
-            && world.are_connected(acceptor.into(), leader.into())
+            && world.is_link_intact(leader.into(), acceptor.into())
+            && world.is_link_intact(acceptor.into(), leader.into())
     });
     2 * reachable.count() > acceptors.count()
 }
@@ -132,7 +132,7 @@ pub(super) fn random_setup(seed: u64) -> Setup {
 fn preemption_succeeds_or_fails_for_a_valid_reason_in_random_states() {
     use ActionKind::{Crash, Drop, Duplicate, Partition, Resend};
     let mut outcomes = [0; 4];
-    for seed in 0..crate::rounds(45) {
+    for seed in 0..crate::scaled_case_count(45) {
         let mut world = World::new(&random_setup(seed)).unwrap();
         let mut schedule = Schedule::new(seed, [Crash, Drop, Duplicate, Partition, Resend]);
         for _ in 0..150 {

@@ -68,7 +68,7 @@ fn decided_slots(state: &State) -> usize {
 fn decides_another_slot(mut run: Simulation, seconds: u64) -> bool {
     let (before, start) = (decided_slots(run.state()), run.clock().now());
     (1..=seconds).any(|second| {
-        run.run_before(start + Duration::from_secs(second)).unwrap();
+        run.run_until_just_before(start + Duration::from_secs(second)).unwrap();
         decided_slots(run.state()) > before
     })
 }
@@ -83,7 +83,7 @@ fn decides_new_command(mut run: Simulation, seconds: u64) -> bool {
         }
     }
     (1..=seconds).any(|second| {
-        run.run_before(now + Duration::from_secs(second)).unwrap();
+        run.run_until_just_before(now + Duration::from_secs(second)).unwrap();
         let history = run.state().history();
         let mut decided =
             history.used_slots().flat_map(|slot| history.decided_commands_in_slot(slot));
@@ -121,7 +121,7 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
     // Regression seeds, for wrong verdicts about a bug that counts a reply twice, leaders that only
     // look idle, and a reconfiguration that its last votes complete.
     let regression_seeds = [39_452, 47_257, 73_066, 424, 42_743, 54_442];
-    let counts = (0..crate::rounds(2_000)).chain(regression_seeds).map(check).counts();
+    let counts = (0..crate::scaled_case_count(2_000)).chain(regression_seeds).map(check).counts();
     println!("{counts:?}");
     assert_eq!(counts.get("wrong"), None);
     assert!(counts["open"] < counts["stuck"] + counts["can decide"]);
@@ -131,7 +131,7 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
 #[test]
 fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
     let mut repaired = 0;
-    for seed in 0..crate::rounds(500) {
+    for seed in 0..crate::scaled_case_count(500) {
         let mut run = random_run(seed);
         run.set_timing(None).unwrap();
         let is_safe = run.state().monitor.ever_violated_invariants().is_empty();

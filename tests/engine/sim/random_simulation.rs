@@ -9,7 +9,7 @@ use paxoscope::engine::sim::{Action, ActionKind, Machine, Setup, State, World};
 use strum::VariantArray;
 
 use crate::common::random_run::{RandomRunner, Schedule, pending_command, put_workload};
-use crate::rounds;
+use crate::scaled_case_count;
 
 /// Returns clusters of 1 to 5 acceptors with every combination of three protocol options.
 fn variants() -> Vec<Setup> {
@@ -50,7 +50,7 @@ fn random_schedule_takes_every_kind_of_action_that_it_is_given() {
 #[test]
 #[ignore = "takes a minute even with --release"]
 fn correct_variants_violate_no_invariant_in_many_runs() {
-    let seeds = rounds(50);
+    let seeds = scaled_case_count(50);
     let (variants, next) = (variants(), AtomicUsize::new(0));
     let work = || {
         let mut steps = 0;

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use paxoscope::engine::narration::{timed_stall_reason, untimed_stall_reason};
-use paxoscope::engine::protocol::{LeaderId, OnDuplicateRequest, OnLowerP2b, ProcessId, Quorum};
+use paxoscope::engine::protocol::{
+    LeaderId, OnDuplicateRequest, OnLowerP2b, ProcessId, QuorumTally,
+};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
     Action, AwaitedReply, BackOff, CommandSubmissionMode, Machine, Partition, Progress, Setup,
@@ -92,7 +94,7 @@ fn total_message_loss_is_named_as_the_reason() {
     let settings = TimingSettings { loss_percent: 100, ..TimingSettings::default() };
     let mut run = Simulation::new(State::new(&Setup::default()).unwrap(), settings).unwrap();
     let now = Duration::from_secs(5);
-    run.run_before(now).unwrap();
+    run.run_until_just_before(now).unwrap();
     assert_eq!(
         timed_stall_reason(run.state(), run.clock(), now).unwrap(),
         "The network loses 100% of all messages."
@@ -101,12 +103,12 @@ fn total_message_loss_is_named_as_the_reason() {
 
 fn has_round_trip(world: &World, a: impl Into<ProcessId>, b: impl Into<ProcessId>) -> bool {
     let (a, b) = (a.into(), b.into());
-    world.is_up(a) && world.is_up(b) && world.are_connected(a, b) && world.are_connected(b, a)
+    world.is_up(a) && world.is_up(b) && world.is_link_intact(a, b) && world.is_link_intact(b, a)
 }
 
 /// Checks that the waiting process really lacks the awaited reply. For a leader, returns the
 /// incomplete quorum.
-fn check_awaited(world: &World, wait: &WaitForReply) -> Option<Quorum> {
+fn check_awaited(world: &World, wait: &WaitForReply) -> Option<QuorumTally> {
     assert!(world.is_up(wait.waiter));
     let leader = |id| &world.leader(id).unwrap().state;
     let quorum = match (wait.waiter, wait.awaited) {
@@ -141,7 +143,7 @@ fn check_lasting(world: &World, wait: &WaitForReply) -> &'static str {
             assert!(!peers.iter().any(|&peer| has_round_trip(world, wait.waiter, peer)));
             if let Some(quorum) = quorum {
                 let others = quorum.waitfor().filter(|id| !peers.contains(&id.into()));
-                assert!(others.count() < quorum.missing());
+                assert!(others.count() < quorum.missing_reply_count());
             }
             match awaited {
                 AwaitedReply::Response(_) => "response",
@@ -150,7 +152,7 @@ fn check_lasting(world: &World, wait: &WaitForReply) -> &'static str {
                 AwaitedReply::Votes(_) => "votes",
             }
         }
-        (&WaitCause::Abandoned(id), AwaitedReply::Decision(slot)) => {
+        (&WaitCause::CommanderExited(id), AwaitedReply::Decision(slot)) => {
             assert_eq!(world.context().options.lower_p2b, OnLowerP2b::Exit);
             assert!(
                 !leader(id)
@@ -216,7 +218,7 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let mut now = Duration::ZERO;
     for _ in 0..8 {
         now += Duration::from_millis(rng.next_below(800) as u64);
-        run.run_before(now).unwrap();
+        run.run_until_just_before(now).unwrap();
         if let Some(fault) = random_fault(&mut rng, &run.state().world) {
             run.apply_at(now, &fault).unwrap();
         }
@@ -230,7 +232,7 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
             return None;
         }
         now += Duration::from_secs(1);
-        run.run_before(now).unwrap();
+        run.run_until_just_before(now).unwrap();
     }
     let world = &run.state().world;
     let wait = run.clock().diagnose_stall(world, now).unwrap();
@@ -249,7 +251,7 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     check_awaited(world, &wait);
     // After a lasting wait, service must not resume. After any other wait it must, unless the
     // continued stall has an explanation.
-    run.run_before(now + Duration::from_secs(40)).unwrap();
+    run.run_until_just_before(now + Duration::from_secs(40)).unwrap();
     let has_resumed = response_count(&run.state().world) > before;
     let later = run.clock().diagnose_stall(&run.state().world, now + Duration::from_secs(40));
     let is_explained = later.is_some_and(|wait| wait.needs_intervention())
@@ -306,12 +308,12 @@ fn check_diagnoses(runs: u64, check: fn(u64) -> Option<&'static str>) {
 
 #[test]
 fn timed_run_that_stays_stuck_gets_a_true_diagnosis() {
-    check_diagnoses(crate::all_rounds(25), check_timed_run);
+    check_diagnoses(crate::full_case_count(25), check_timed_run);
 }
 
 #[test]
 fn schedule_that_ends_gives_a_true_reason() {
-    check_diagnoses(crate::all_rounds(300), check_untimed_run);
+    check_diagnoses(crate::full_case_count(300), check_untimed_run);
 }
 
 #[test]

@@ -54,7 +54,7 @@ fn next_action_due_by(simulation: &Simulation, end: Duration) -> Option<(Duratio
 
 fn simulate(setup: &Setup, settings: TimingSettings, end: Duration) -> Simulation {
     let mut simulation = Simulation::new(State::new(setup).unwrap(), settings).unwrap();
-    simulation.run_before(end).unwrap();
+    simulation.run_until_just_before(end).unwrap();
     simulation
 }
 
@@ -91,7 +91,7 @@ fn latency_is_six_message_delays_through_the_fastest_quorum() {
         for id in slow {
             simulation.apply_at(ms(0), &Action::Slow(AcceptorId(id).into())).unwrap();
         }
-        simulation.run_before(ms(30_000)).unwrap();
+        simulation.run_until_just_before(ms(30_000)).unwrap();
         let measured = simulation.clock().measure(ms(0)..ms(30_000));
         assert_eq!(measured.median_latency, Some(ms(latency)));
         assert_eq!(measured.longest_gap, ms(gap));
@@ -138,7 +138,7 @@ fn long_timeout_is_named_as_the_reason_for_a_stall() {
     };
     assert_eq!(stall_reason(&simulation, ms(3_000)), None);
     simulation.apply_at(ms(3_000), &Action::Crash(L1.into())).unwrap();
-    simulation.run_before(ms(6_000)).unwrap();
+    simulation.run_until_just_before(ms(6_000)).unwrap();
     let expected = "R0 needs slot 5's decision, but no leader takes over until a timeout.";
     assert_eq!(stall_reason(&simulation, ms(6_000)).as_deref(), Some(expected));
 }
@@ -150,7 +150,7 @@ fn each_plot_bar_measures_the_commands_completed_in_its_interval() {
         let action = Action::Slow(AcceptorId(slow).into());
         simulation.apply_at(ms(3_100), &action).unwrap();
     }
-    simulation.run_before(ms(12_000)).unwrap();
+    simulation.run_until_just_before(ms(12_000)).unwrap();
     let metrics = simulation.clock().metrics();
     let bars = |quantity, width: u64| -> Vec<f64> {
         let starts = (0..12_000).step_by(width as usize);
@@ -168,7 +168,7 @@ fn each_plot_bar_measures_the_commands_completed_in_its_interval() {
 fn quickly_restarted_leader_is_replaced_although_it_is_up() {
     let mut simulation = simulate(&setup(3, 2), exact_delays(), ms(3_000));
     simulation.apply_at(ms(3_000), &Action::Restart(L1.into())).unwrap();
-    simulation.run_before(ms(8_000)).unwrap();
+    simulation.run_until_just_before(ms(8_000)).unwrap();
     assert!(!simulation.clock().is_stalled(ms(8_000)));
     assert_eq!(election_count(&simulation), 3);
 }
@@ -177,7 +177,7 @@ fn quickly_restarted_leader_is_replaced_although_it_is_up() {
 fn restarted_leader_does_not_disturb_an_active_one() {
     let mut simulation = simulate(&setup(3, 2), exact_delays(), ms(1_000));
     simulation.apply_at(ms(1_000), &Action::Restart(L0.into())).unwrap();
-    simulation.run_before(ms(5_000)).unwrap();
+    simulation.run_until_just_before(ms(5_000)).unwrap();
     assert_eq!(simulation.clock().failure_detector_of_leader(L0).unwrap().rival, None);
     assert_eq!(election_count(&simulation), 2);
 }
@@ -188,7 +188,7 @@ fn leader_is_replaced_after_the_retired_acceptors_are_shut_down() {
     setup.cluster.standby = 3;
     let mut simulation = simulate(&setup, TimingSettings::default(), ms(0));
     let mut apply_at = |time, line| {
-        simulation.run_before(time).unwrap();
+        simulation.run_until_just_before(time).unwrap();
         let action = parse_action(line, &simulation.state().world).unwrap();
         simulation.apply_at(time, &action).unwrap();
     };
@@ -198,7 +198,7 @@ fn leader_is_replaced_after_the_retired_acceptors_are_shut_down() {
     }
     apply_at(ms(10_000), "restart L1");
     apply_at(ms(12_000), "crash L0");
-    simulation.run_before(ms(18_000)).unwrap();
+    simulation.run_until_just_before(ms(18_000)).unwrap();
     assert!(!simulation.clock().is_stalled(ms(18_000)));
 }
 
@@ -214,7 +214,7 @@ fn timeout_after_preempting_l0(mut simulation: Simulation) -> Duration {
         let action = parse_action(line, &simulation.state().world).unwrap();
         simulation.apply_at(now, &action).unwrap();
     }
-    simulation.run_before(now + ms(1_000)).unwrap();
+    simulation.run_until_just_before(now + ms(1_000)).unwrap();
     timeout_of_l0(&simulation)
 }
 
@@ -230,7 +230,7 @@ fn adaptive_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
     }
     let shrunk = timeout_after_preempting_l0(simulation.clone()) / 2;
     assert!((ms(1_950)..ms(2_000)).contains(&shrunk), "{shrunk:?}");
-    simulation.run_before(ms(70_000)).unwrap();
+    simulation.run_until_just_before(ms(70_000)).unwrap();
     assert_eq!(timeout_after_preempting_l0(simulation) / 2, ms(1_000));
 }
 
@@ -267,7 +267,7 @@ fn changing_a_setting_keeps_the_metrics_and_marks_the_change() {
     let clock = run.clock().unwrap();
     assert!(before.commands > 0);
     assert_eq!(clock.measure(ms(0)..ms(2_000)), before);
-    let mark = TimeAxisMark::Setting(TimingSetting::BackOff(BackOff::Adaptive));
+    let mark = TimeAxisMark::TimingChange(TimingSetting::BackOff(BackOff::Adaptive));
     assert_eq!(clock.metrics().marks_since(ms(0)).last(), Some((clock.now(), mark)));
 }
 
@@ -275,7 +275,7 @@ fn changing_a_setting_keeps_the_metrics_and_marks_the_change() {
 fn measurements_of_an_interval_do_not_change_as_the_run_goes_on() {
     let mut simulation = simulate(&setup(3, 2), TimingSettings::default(), ms(2_999));
     let early = simulation.clock().measure(ms(1_000)..ms(3_000));
-    simulation.run_before(ms(5_000)).unwrap();
+    simulation.run_until_just_before(ms(5_000)).unwrap();
     assert_eq!(simulation.clock().measure(ms(1_000)..ms(3_000)), early);
 }
 
@@ -377,7 +377,7 @@ fn check_faulty_run(seed: u64) {
     let mut now = ms(0);
     while now < ms(8_000) {
         now += ms(rng.next_below(1_500) as u64);
-        simulation.run_before(now).unwrap();
+        simulation.run_until_just_before(now).unwrap();
         if let Some(fault) = random_fault(&mut rng, &simulation.state().world) {
             simulation.apply_at(now, &fault).unwrap();
         }
@@ -405,7 +405,7 @@ fn has_answered_all_clients_since(world: &World, first_command: usize) -> bool {
 
 #[test]
 fn faulty_runs_stay_safe_and_recover() {
-    for seed in 0..crate::rounds(30) {
+    for seed in 0..crate::scaled_case_count(30) {
         check_faulty_run(seed);
     }
 }

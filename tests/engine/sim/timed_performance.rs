@@ -60,7 +60,7 @@ fn short_timeout_lowers_throughput_and_long_timeout_delays_failover(seed: u64) {
     };
     let crash_after = |settings| {
         let mut run = run(settings, "at 12s: crash leader");
-        run.run_before(Duration::from_secs(22)).unwrap();
+        run.run_until_just_before(Duration::from_secs(22)).unwrap();
         [measure_between(&run, 0, 12), measure_between(&run, 11, 22)]
     };
     let short = measure_between(&run("timeout=100", "at 12s"), 0, 12);

@@ -79,7 +79,7 @@ fn active_leader_starts_phase_2_for_a_direct_proposal() {
     let mut world = world_after(r#"(format: 2, actions: ["elect L0; phase1 L0 A0 A1 A2"])"#);
     apply(&mut world, "propose L0 1 Put k1 v1; deliver all");
     for replica in world.replicas() {
-        assert_eq!(replica.state.decisions.get(&Slot(1)), Some(&CommandId::lettered(0)));
+        assert_eq!(replica.state.decisions.get(&Slot(1)), Some(&CommandId::with_default_name(0)));
     }
 }
 

@@ -20,7 +20,7 @@ fn replay_names_the_broken_rule_and_follows_correct_paxos() {
         for action in replay.actions {
             replay.run.apply(action).unwrap();
         }
-        assert!(!replay.run.state().monitor.has_deviated(), "{actions}");
+        assert!(!replay.run.state().monitor.has_deviated_from_correct_paxos(), "{actions}");
     }
 }
 

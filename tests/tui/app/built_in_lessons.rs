@@ -7,8 +7,8 @@ use paxoscope::engine::syntax::{Lesson, format_action};
 use paxoscope::lesson::FrameKind;
 use paxoscope::tui::app::{App, Key, Session};
 
-use crate::all_rounds;
 use crate::common::screen::Tui;
+use crate::full_case_count;
 
 use crate::tui::fixtures::lessons_to_page_through;
 
@@ -30,7 +30,7 @@ fn for_sampled_frames(stride: usize, mut check: impl FnMut(&mut Tui)) {
         let count = session.guide().unwrap().frames().len();
         let mut tui = Tui::home(Vec::new());
         tui.app = App::showing(session);
-        for index in (0..count).step_by(stride.div_ceil(all_rounds(1) as usize)) {
+        for index in (0..count).step_by(stride.div_ceil(full_case_count(1) as usize)) {
             tui.app.seek(index);
             let scene = tui.scene();
             if !scene.picture.nodes.is_empty() {

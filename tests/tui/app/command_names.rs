@@ -227,9 +227,9 @@ fn assert_names_are_unique_and_stable(run: &RunTree) {
 /// text may then select either reply, or fail to parse.
 fn assert_messages_parse_back(world: &World) {
     for detail in [Detail::Full, Detail::Compact] {
-        let notation = Notation { detail, marks_commands: false };
+        let notation = Notation { detail, colors_command_names: false };
         let written = |envelope: &Envelope| {
-            let message = notation.message_listing(&envelope.message, usize::MAX);
+            let message = notation.message_with_max_pvalues(&envelope.message, usize::MAX);
             format!("deliver {}→{} {message}", envelope.from, envelope.to)
         };
         let messages: BTreeSet<_> = world.network().all_copies().collect();
@@ -244,7 +244,7 @@ fn assert_messages_parse_back(world: &World) {
 
 fn assert_pvalues_parse_back(run: &RunTree) {
     let world = run.world();
-    let notation = Notation { detail: Detail::Full, marks_commands: false };
+    let notation = Notation { detail: Detail::Full, colors_command_names: false };
     for (id, acceptor) in world.cluster().acceptors().zip(world.acceptors()) {
         let first_slot = world.context().options.first_slot;
         for &pvalue in &acceptor.state.accepted {

@@ -59,7 +59,9 @@ fn captions_fit_in_a_row_and_blame_the_first_faulty_step() {
         }
         let mut tui = sandbox();
         tui.enter("!", bug.name()).press("B");
-        tui.press_until("right", 50, |tui| tui.run_tree().state().monitor.has_deviated());
+        tui.press_until("right", 50, |tui| {
+            tui.run_tree().state().monitor.has_deviated_from_correct_paxos()
+        });
         tui.shows("The bug: ");
     }
 }

@@ -180,7 +180,7 @@ const fn kind_of(overlay: &Overlay) -> &'static str {
     match overlay {
         Overlay::Help(_) => "help",
         Overlay::FaultMenu(_) => "fault menu",
-        Overlay::Prompt(_) => "prompt",
+        Overlay::TargetPrompt(_) => "prompt",
         Overlay::Picker(_) => "list",
         Overlay::CommandLine(_) => "command line",
         Overlay::Options(_) => "options",

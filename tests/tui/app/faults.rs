@@ -18,7 +18,7 @@ fn reachable_from_l0(tui: &Tui) -> Vec<String> {
     let reachable = world
         .cluster()
         .acceptors()
-        .filter(|id| world.are_connected(LeaderId(0).into(), (*id).into()));
+        .filter(|id| world.is_link_intact(LeaderId(0).into(), (*id).into()));
     reachable.map(|id| id.to_string()).collect()
 }
 
@@ -224,8 +224,8 @@ fn one_way_cut_holds_requests_but_not_replies() {
     tui.enter(":", "elect L0").press("f X 1");
     tui.shows("Links cut: L0 > A0");
     let (leader, acceptor) = ("L0".parse().unwrap(), "A0".parse().unwrap());
-    assert!(!tui.world().are_connected(leader, acceptor));
-    assert!(tui.world().are_connected(acceptor, leader));
+    assert!(!tui.world().is_link_intact(leader, acceptor));
+    assert!(tui.world().is_link_intact(acceptor, leader));
     tui.enter(":", "partition A0 A1 > L1, L0 | A2");
     tui.shows("Links cut: L0 | A2, A0 A1 > L1");
     tui.shows("replaces the earlier one");

@@ -14,7 +14,7 @@ use paxoscope::lesson::lesson_frames;
 use paxoscope::tui::scene::{MainContent, StatusLineTopic};
 
 use crate::common::screen::{Tui, lesson};
-use crate::sample;
+use crate::sample_in_debug_build;
 use crate::tui::fixtures::{DrawnScreen, slide};
 
 /// Keys that open an experiment: two crashes, a partition, a preemption, a duel between two
@@ -37,7 +37,7 @@ fn named_processes(tui: &Tui, is_topic: impl Fn(StatusLineTopic) -> bool) -> Vec
 fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
     let screen = DrawnScreen::of(tui);
     let text = screen.to_string();
-    let has_diagram = matches!(tui.scene().main_content, MainContent::Panels(_));
+    let has_diagram = matches!(tui.scene().main_content, MainContent::SequenceOrCosts(_));
     let mut named = named_processes(tui, |topic| topic == StatusLineTopic::Next);
     // If the slide omits all leaders or all acceptors, they are added only once a step involves
     // them. Until then, "Next:" may name a process that isn't drawn.
@@ -65,10 +65,10 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
     let untimed = frames.iter().positions(|frame| frame.timed_part.is_none());
     let mut tui = slide(1, 1);
     let mut checked_names = BTreeMap::from(EXPERIMENT_KEYS.map(|keys| (keys, 0)));
-    for (index, keys) in sample(untimed.cartesian_product(EXPERIMENT_KEYS)) {
+    for (index, keys) in sample_in_debug_build(untimed.cartesian_product(EXPERIMENT_KEYS)) {
         tui.app.seek(index);
         let (key, target) = keys.split_at(1);
-        if tui.press(key).app.was_input_rejected() || !tui.press(target).is_in_experiment() {
+        if tui.press(key).app.did_last_operation_fail() || !tui.press(target).is_in_experiment() {
             continue;
         }
         for _ in 0..MAX_STEPS {
@@ -116,7 +116,7 @@ fn duel_reuses_the_undecided_command_of_the_slide() {
         let commands = tui.world().context().commands.len();
         tui.press("D").repeat(">", 10).shows("slot 1 undecided");
         assert_eq!(tui.world().context().commands.len(), commands, "slide {page}");
-        assert_eq!(tui.run_tree().history().last_slot(), Some(Slot(1)));
+        assert_eq!(tui.run_tree().history().last_used_slot(), Some(Slot(1)));
     }
 }
 

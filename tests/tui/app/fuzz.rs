@@ -98,7 +98,7 @@ fn press_offered_key(tui: &mut Tui, index: Index) {
     _ = tui.app.handle_key(hint.key);
     // A hint such as `[1-9]` covers several keys, and some of them may be unused.
     let is_checked = is_ordinary_screen && !is_ignorable && hint.key_sent_on_click().is_some();
-    assert!(!is_checked || !tui.app.was_input_rejected(), "{hint:?}:\n{}", tui.text());
+    assert!(!is_checked || !tui.app.did_last_operation_fail(), "{hint:?}:\n{}", tui.text());
 }
 
 proptest! {

@@ -3,10 +3,10 @@
 
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::tui::app::Overlay;
-use paxoscope::tui::app::{AppCommand, BINDINGS, Effect, KeyAvailability, Move, described_keys};
+use paxoscope::tui::app::{AppCommand, BINDINGS, Effect, KeyAvailability, Move, key_help_rows};
 
 use crate::common::screen::{Tui, lesson};
-use crate::sample;
+use crate::sample_in_debug_build;
 
 use crate::tui::fixtures::{EVERY_SCREEN, sandbox, sandbox_after};
 
@@ -43,7 +43,7 @@ fn fault_menu_shows_and_explains_every_entry_on_the_smallest_screen() {
 fn help_lists_every_key_even_on_the_smallest_screen() {
     let help = sandbox().resize(80, 22).press("?").text();
     let mut listed = Vec::new();
-    for (keys, binding) in described_keys() {
+    for (keys, binding) in key_help_rows() {
         let entry = format!("{keys:<5} {}", binding.help);
         assert!(help.contains(&entry), "{entry:?} is cut off:\n{help}");
         listed.extend(keys.replace("1-9", "1").split(' ').map(str::to_owned));
@@ -102,7 +102,7 @@ fn every_key_in_the_key_bar_has_an_effect() {
     let hints = EVERY_SCREEN.iter().flat_map(|(name, open)| {
         open().app.key_hints().into_iter().map(move |hint| (name, open, hint))
     });
-    for (name, open, hint) in sample(hints) {
+    for (name, open, hint) in sample_in_debug_build(hints) {
         let mut tui = open();
         let (before, _) = tui.draw();
         // The key of the hint `[1-9]` is 1, but no message may have that number. Use a number that
@@ -115,7 +115,7 @@ fn every_key_in_the_key_bar_has_an_effect() {
         let (after, _) = tui.draw();
         let has_effect = after != before || tui.effects.contains(&Effect::RequestQuit);
         let is_available = hint.availability == KeyAvailability::Available;
-        if !has_effect || (is_available && tui.app.was_input_rejected()) {
+        if !has_effect || (is_available && tui.app.did_last_operation_fail()) {
             failures.push(format!("{name}: [{}] {}", hint.keys, hint.label));
         }
     }
@@ -160,7 +160,7 @@ fn unbound_key_points_to_the_help() {
 fn enter_after_a_refused_target_takes_no_step() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.press("c A 0 c A 0");
-    assert!(tui.app.was_input_rejected());
+    assert!(tui.app.did_last_operation_fail());
     assert_eq!(tui.press("enter").step_number(), 1);
 }
 

@@ -94,7 +94,7 @@ fn slides_have_no_result() {
     let mut tui = Tui::lesson(&lesson("slides"));
     let guide = tui.press("end").app.session().unwrap().guide().unwrap();
     let last = guide.frames().last().unwrap();
-    assert!(!matches!(last.kind, FrameKind::Result));
+    assert!(!matches!(last.kind, FrameKind::StudentResult));
 }
 
 #[test]
@@ -228,6 +228,6 @@ fn starting_over_in_one_window_also_erases_the_answer_shown_in_another() {
     play(&mut idle, "right");
     play(&mut busy, "right end z y");
     let blank = busy.saved_progress();
-    idle.app.adopt_save(&paxoscope::tui::app::SaveData::LessonProgress(blank));
+    idle.app.receive_other_windows_data(&paxoscope::tui::app::SaveData::LessonProgress(blank));
     assert!(!idle.press("space").saved_progress().has_work());
 }

@@ -118,7 +118,7 @@ fn angle_bracket_keys_go_from_page_to_page_and_can_skip_a_task() {
 #[test]
 fn space_at_the_end_of_a_lesson_opens_the_next_one() {
     let mut tui = Tui::lesson(&lesson("roles"));
-    tui.press("end").press_until("page-down", 20, |tui| tui.app.was_input_rejected());
+    tui.press("end").press_until("page-down", 20, |tui| tui.app.did_last_operation_fail());
     tui.shows("[Space] next lesson").press("space");
     assert_eq!((tui.frame().lesson.id.as_str(), tui.session_count()), ("acceptors", 1));
 }
@@ -316,7 +316,7 @@ fn rival_added_for_a_lone_leader_never_bridges_a_partition_or_starts_an_election
         tui.apply("crash A0");
         assert_eq!(tui.world().cluster().leaders, leaders, "{text}");
         let reaches_a1 = |leader: &str| {
-            tui.world().are_connected(leader.parse().unwrap(), "A1".parse().unwrap())
+            tui.world().is_link_intact(leader.parse().unwrap(), "A1".parse().unwrap())
         };
         assert_eq!(reaches_a1("L1"), reaches_a1("L0"));
     }
@@ -364,7 +364,7 @@ fn starting_a_finished_lesson_over_keeps_the_saved_work() {
     // written, and this save replaces them.
     let again = reopen(finished.clone()).press("space").saved_progress();
     assert_eq!(again.solutions, finished.solutions);
-    assert!(again.is_finished && again.page_number < LAST_PAGE);
+    assert!(again.has_reached_end && again.page_number < LAST_PAGE);
     assert_eq!((again.attempts.len(), again.attempts), (1, finished.attempts));
 }
 
@@ -382,7 +382,7 @@ fn attempt_that_no_longer_replays_is_set_aside_before_a_new_one_replaces_it() {
     let mut tui = reopen(progress);
     tui.shows("The lesson has changed.");
     let saved = tui.apply("deliver L1>A1").saved_progress();
-    assert_eq!(saved.outdated, outdated);
+    assert_eq!(saved.outdated_attempts, outdated);
     assert_eq!(saved.attempts[&saved.page].len(), 1);
 
     reopen(saved).does_not_show("The lesson has changed.");
@@ -399,7 +399,7 @@ fn solution_that_misses_the_goal_or_has_lost_its_page_is_set_aside() {
         assert!(saved.solutions.is_empty());
         let outdated =
             OutdatedAttempt { page: page.to_owned(), actions: lines.clone(), is_solution: true };
-        assert_eq!(saved.outdated, [outdated].into());
+        assert_eq!(saved.outdated_attempts, [outdated].into());
     }
 }
 
@@ -487,7 +487,7 @@ fn continue_opens_the_next_lesson_only_once_the_current_lesson_is_done() {
     let mut tui = Tui::lesson(&lesson("roles"));
     tui.press("end q space").shows("Roles and messages: not done");
     tui.press("home");
-    while !tui.frame().is_result() {
+    while !tui.frame().shows_student_result() {
         let is_question = tui.frame().is_awaiting_answer();
         tui.press(if is_question { "1 >" } else { "page-down" });
     }

@@ -6,7 +6,7 @@
 use paxoscope::tui::app::Session;
 
 use crate::common::screen::{Tui, lesson};
-use crate::sample;
+use crate::sample_in_debug_build;
 
 fn sandbox_after(actions: &str) -> Tui {
     let mut tui = Tui::of(Session::default_sandbox());
@@ -91,7 +91,7 @@ fn screen_points_out_a_replica_that_has_unknowingly_missed_a_decision() {
 #[test]
 fn no_fault_on_the_slides_about_proposals_gets_a_command_proposed_twice() {
     let faults = ["c L 0", "c A 0", "n L 0 enter", "n L 0 A 0 enter"];
-    for (slide, fault) in sample(itertools::iproduct!(30..=36, faults)) {
+    for (slide, fault) in sample_in_debug_build(itertools::iproduct!(30..=36, faults)) {
         let mut tui = Tui::lesson(&lesson("slides"));
         tui.enter("j", &slide.to_string()).press(fault);
         tui.repeat(">", 8);
@@ -159,7 +159,7 @@ fn note_on_the_first_loss_mentions_held_messages_only_if_there_are_some() {
 #[test]
 fn symbol_of_a_lost_message_is_always_followed_by_text() {
     let mut count = 0;
-    for seed in 0..crate::rounds(10) {
+    for seed in 0..crate::scaled_case_count(10) {
         crate::tui::fixtures::play_at_random(seed, (80, 24), |tui| {
             let screen = tui.text();
             for (_, rest) in screen.lines().filter_map(|line| line.split_once('⊘')) {

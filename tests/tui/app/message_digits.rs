@@ -15,7 +15,7 @@ use paxoscope::tui::app::Key;
 
 use crate::common::screen::Tui;
 use crate::engine::timeline::link;
-use crate::rounds;
+use crate::scaled_case_count;
 
 use crate::tui::fixtures::{
     DrawnScreen, for_each_lesson_frame, play_at_random, sample_page, sandbox_after, slide,
@@ -76,7 +76,7 @@ fn space_delivers_the_next_message_even_if_no_digit_is_free_for_it() {
 #[test]
 fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_reload() {
     let mut shortages = 0;
-    for seed in 0..rounds(3) {
+    for seed in 0..scaled_case_count(3) {
         let mut before = BTreeMap::new();
         play_at_random(seed, (80, 24), |tui| {
             let run = tui.run_tree().clone();
@@ -210,7 +210,7 @@ fn first_digit_on_a_slide_shows_the_digits_and_the_second_delivers() {
 fn digit_on_any_page_shows_the_digits_or_says_why_not() {
     let mut experiments = 0;
     for_each_lesson_frame(|tui| {
-        if tui.frame().is_exercise() || tui.frame().is_result() {
+        if tui.frame().is_exercise() || tui.frame().shows_student_result() {
             return;
         }
         let last_action = tui.run_tree().last_action().cloned();

@@ -8,7 +8,7 @@ use paxoscope::engine::sim::{ActionKind, CommandSubmissionMode, plan_preemption}
 use paxoscope::engine::timeline::suggested_action;
 
 use crate::common::screen::Tui;
-use crate::{STRIDE, sample, scaled};
+use crate::{STRIDE, reduced_in_debug_build, sample_in_debug_build};
 
 use crate::tui::fixtures::{sandbox, sandbox_after};
 
@@ -22,7 +22,7 @@ fn ballot_of(tui: &Tui, leader: u8) -> Ballot {
 fn preempt_works_at_each_of_the_first_200_steps() {
     let mut run = sandbox().run_tree().clone();
     let mut preemptions = 0;
-    for step in sample(0..200) {
+    for step in sample_in_debug_build(0..200) {
         while run.step_number() < step {
             let action = suggested_action(&run, CommandSubmissionMode::Continuous).unwrap();
             run.apply(action).unwrap();
@@ -38,7 +38,7 @@ fn preempt_works_at_each_of_the_first_200_steps() {
             tui.press("p").shows("No leader is active or in phase 1.");
         }
     }
-    assert!(preemptions > scaled(190), "{preemptions}");
+    assert!(preemptions > reduced_in_debug_build(190), "{preemptions}");
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn rejection_comes_within_12_presses_from_each_of_the_first_60_steps() {
         let action = suggested_action(&run, CommandSubmissionMode::Continuous).unwrap();
         run.apply(action).unwrap();
     }
-    assert!(preemptions > scaled(45), "{preemptions}");
+    assert!(preemptions > reduced_in_debug_build(45), "{preemptions}");
 }
 
 #[test]

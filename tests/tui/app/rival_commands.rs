@@ -7,7 +7,7 @@ use paxoscope::engine::protocol::Cluster;
 use paxoscope::tui::app::Session;
 
 use crate::common::screen::{Tui, lesson};
-use crate::sample;
+use crate::sample_in_debug_build;
 
 fn default_sandbox() -> Tui {
     Tui::of(Session::default_sandbox())
@@ -37,7 +37,9 @@ fn plan_works_at_step_0_and_explains_itself() {
 #[test]
 fn plan_works_at_any_step_and_after_other_faults() {
     let starts = ["", "> > p enter > > >", "> > c A 0", "> > c L 0 > > r L 0", "t"];
-    for (keys, presses) in sample(itertools::iproduct!(starts, [0, 1, 4, 9, 13, 18, 22])) {
+    for (keys, presses) in
+        sample_in_debug_build(itertools::iproduct!(starts, [0, 1, 4, 9, 13, 18, 22]))
+    {
         let mut tui = default_sandbox();
         tui.press(keys).repeat("space", presses);
         let screen = play_to_the_end(&mut tui);

@@ -150,15 +150,15 @@ fn run_that_has_not_changed_is_not_saved() {
 fn run_is_listed_without_parsing_its_steps() {
     let listed = |scenario| {
         let mut library = ContentLibrary::default();
-        library.record_save(&SaveData::Run("run".to_owned(), scenario));
+        library.update_from_saved_data(&SaveData::Run("run".to_owned(), scenario));
         library.saved_runs().to_vec()
     };
     for keys in ["> C x enter left c A 0", "> z"] {
         let text = Tui::sandbox(Cluster::default()).press(keys).saved();
-        let head = Scenario::parse_head("run", &text).unwrap();
+        let head = Scenario::parse_summary_fields("run", &text).unwrap();
         assert_eq!(head.action_count(), 0);
         assert_eq!(listed(head), listed(Scenario::parse("run", &text).unwrap()));
     }
     let by_hand = "Scenario(format: 2,\n    actions: [\"elect L0\"], title: \"Last\")";
-    assert_eq!(Scenario::parse_head("run", by_hand).unwrap().title, "Last");
+    assert_eq!(Scenario::parse_summary_fields("run", by_hand).unwrap().title, "Last");
 }

@@ -13,7 +13,7 @@ use paxoscope::engine::sim::{Action, ActionKind, Envelope};
 use paxoscope::tui::app::Session;
 
 use crate::common::screen::{Tui, lesson};
-use crate::{rounds, sample};
+use crate::{sample_in_debug_build, scaled_case_count};
 
 fn default_sandbox() -> Tui {
     Tui::of(Session::default_sandbox())
@@ -36,7 +36,7 @@ fn milestone(tui: &Tui) -> Option<Milestone> {
 #[test]
 fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
     let mut longest_queue = 0;
-    for seed in 0..rounds(8) {
+    for seed in 0..scaled_case_count(8) {
         let (mut tui, mut rng) = (default_sandbox(), Rng::new(seed));
         let mut keys = vec!["space"; 6 + 2 * (seed as usize % 8)];
         keys.extend(["s enter", "e L 0", "e L 1"]);
@@ -45,7 +45,7 @@ fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
             tui.press(rng.pick(&keys).unwrap());
             assert_eq!(tui.app.notice(), None, "seed {seed}");
             let step = tui.run_tree().last_step().unwrap();
-            assert!(!step.rejects_higher_p2a(), "seed {seed}");
+            assert!(!step.rejects_p2a_of_unadopted_ballot(), "seed {seed}");
             if let Action::Deliver(envelope) = &step.action {
                 let link = links.get_mut(&(envelope.from, envelope.to)).unwrap();
                 longest_queue = longest_queue.max(link.len());
@@ -69,7 +69,8 @@ fn commands_submitted_to_an_idle_cluster_are_performed_in_order() {
         let world = tui.world();
         let mut logs = world.replicas().iter().map(|node| &node.state.log);
         let log = logs.find(|log| log.len() == count).unwrap();
-        let submitted: Vec<_> = (0..count).map(|index| CommandId::lettered(index as _)).collect();
+        let submitted: Vec<_> =
+            (0..count).map(|index| CommandId::with_default_name(index as _)).collect();
         assert_eq!(log.to_vec(), submitted);
     }
 }
@@ -122,7 +123,9 @@ fn timed_mode_starts_paused() {
 #[test]
 fn duel_lasts_until_the_user_ends_it() {
     let takeovers = ["", "> > p enter", "> > c L 0 > > r L 0", "e L 1 > e L 0"];
-    for (keys, presses) in sample(itertools::iproduct!(takeovers, [0, 3, 9, 14, 18, 25])) {
+    for (keys, presses) in
+        sample_in_debug_build(itertools::iproduct!(takeovers, [0, 3, 9, 14, 18, 25]))
+    {
         let mut tui = default_sandbox();
         tui.press(keys).repeat("space", presses).press("f D");
         tui.shows("D ends it");

@@ -13,7 +13,7 @@ use paxoscope::engine::wording::format_count;
 use paxoscope::lesson::lesson_frames;
 
 use crate::common::screen::{Tui, lesson};
-use crate::sample;
+use crate::sample_in_debug_build;
 use crate::tui::fixtures::{TASK_PAGE, sample_page, sandbox, slide};
 
 const STOPS_EARLY: &str = "The replay stops early";
@@ -190,7 +190,7 @@ fn every_untimed_slide_replays_fully_with_one_to_seven_acceptors_or_says_why_not
     let frames = lesson_frames(&lesson("slides")).unwrap();
     let mut tui = slide(1, 1);
     let (mut reached, mut stopped) = (0, Vec::new());
-    for (index, frame) in sample(frames.iter().enumerate()) {
+    for (index, frame) in sample_in_debug_build(frames.iter().enumerate()) {
         if frame.timed_part.is_some() || frame.run.step_number() == 0 {
             continue;
         }

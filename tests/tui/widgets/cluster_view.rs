@@ -16,7 +16,7 @@ use ratatui::layout::{Margin, Rect};
 
 use crate::common::random_run::Schedule;
 use crate::common::screen::{Tui, lesson};
-use crate::{rounds, sample};
+use crate::{sample_in_debug_build, scaled_case_count};
 
 use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, sandbox_after};
 
@@ -70,7 +70,9 @@ fn acceptor_ballot(world: &World, id: AcceptorId) -> String {
 
 #[test]
 fn every_node_is_on_the_standard_screen_for_up_to_9_acceptors_5_leaders_and_5_replicas() {
-    for (leaders, replicas, acceptors) in sample(itertools::iproduct!(1..=5, 1..=5, 1..=9)) {
+    for (leaders, replicas, acceptors) in
+        sample_in_debug_build(itertools::iproduct!(1..=5, 1..=5, 1..=9))
+    {
         let mut tui = Tui::sandbox(cluster(acceptors, leaders, replicas));
         tui.apply("elect L0; deliver all; propose L0 1 put k v");
         assert_all_nodes_shown(&tui);
@@ -226,7 +228,7 @@ fn assert_header_correct(screen: &DrawnScreen, run: &RunTree) {
 #[test]
 fn screen_matches_the_state_in_random_runs() {
     // Only odd seeds enable a bug, so at least two seeds are needed.
-    for seed in 0..rounds(4).max(2) {
+    for seed in 0..scaled_case_count(4).max(2) {
         let mut run = RunTree::new(Setup::default()).unwrap();
         let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_max_requests(2);
         let mut votes = Votes::default();

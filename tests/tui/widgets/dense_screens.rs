@@ -14,7 +14,7 @@ use paxoscope::tui::widgets::{
 };
 
 use crate::common::screen::{Tui, lesson};
-use crate::rounds;
+use crate::scaled_case_count;
 use crate::tui::fixtures::{DrawnScreen, cluster, play_at_random, sandbox_after};
 
 /// Returns the default sandbox just after L1 has taken over four slots.
@@ -76,13 +76,13 @@ fn messages_share_a_label_only_from_three_on_and_a_duplicate_keeps_its_own() {
 
 #[test]
 fn phone_says_how_many_messages_a_digit_stands_for() {
-    let list = phone::render_targets(&sandbox_after_takeover().app).unwrap();
+    let list = phone::render_tap_targets(&sandbox_after_takeover().app).unwrap();
     assert_eq!(buffer_to_string(&list.rows).matches(", then 3 more").count(), 3);
 }
 
 #[test]
 fn large_terminal_is_filled_and_has_dots_only_beside_a_label() {
-    for seed in 0..rounds(3).max(2) {
+    for seed in 0..scaled_case_count(3).max(2) {
         play_at_random(seed, (200, 50), |tui| {
             let screen = DrawnScreen::of(tui);
             let text = screen.to_string();

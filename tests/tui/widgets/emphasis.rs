@@ -15,7 +15,7 @@ use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::{Color, Modifier};
 
 use crate::common::screen::{Tui, lesson};
-use crate::{rounds, scaled};
+use crate::{reduced_in_debug_build, scaled_case_count};
 
 use crate::tui::app::timed_mode::playing_timed_sandbox;
 use crate::tui::fixtures::{DrawnScreen, cluster, play_at_random, sandbox_after};
@@ -93,7 +93,7 @@ fn rejection_sent(step: &Step) -> Option<&Envelope> {
 #[test]
 fn picture_shows_the_last_step_in_random_runs() {
     let mut marks = 0;
-    for seed in 0..rounds(4) {
+    for seed in 0..scaled_case_count(4) {
         // When many messages are in flight, only the largest screen writes out the rejections.
         for size in [(80, 24), (120, 36), (170, 48)] {
             let mut rejections = BTreeSet::new();
@@ -112,7 +112,7 @@ fn picture_shows_the_last_step_in_random_runs() {
             });
         }
     }
-    assert!(marks > scaled(10), "{marks} marks");
+    assert!(marks > reduced_in_debug_build(10), "{marks} marks");
 }
 
 #[test]

@@ -15,7 +15,7 @@ use ratatui::layout::Rect;
 
 use crate::common::binary::with_stdin;
 use crate::common::screen::Tui;
-use crate::sample;
+use crate::sample_in_debug_build;
 
 use crate::tui::fixtures::{DrawnScreen, lessons_to_page_through, without_whitespace};
 
@@ -143,7 +143,7 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
         {
             let notation = scene.history.view.notation(Detail::Compact);
             let mut texts = vec![without_whitespace(&notation.value(entry))];
-            if let FieldValue::InSlot(_, command) = entry {
+            if let FieldValue::CommandInSlot(_, command) = entry {
                 texts.push(format!("→{}⟩", notation.command(*command)));
             }
             changes.push(Change {
@@ -184,7 +184,7 @@ fn screen_problems(tui: &mut Tui, expected: &Expected, sizes: &[(u16, u16)]) -> 
     for &(width, height) in sizes {
         let screen = DrawnScreen::of(tui.resize(width, height));
         let scene = tui.scene();
-        let has_boxes = !matches!(scene.main_content, MainContent::Panels(_));
+        let has_boxes = !matches!(scene.main_content, MainContent::SequenceOrCosts(_));
         let shows = |change: &Change| !has_boxes || change.is_on_screen(&screen);
         let mut found = expected.problems(&screen.to_string(), shows);
         let mut nodes = tui.pictured_processes();
@@ -240,7 +240,7 @@ fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
     let is_finished = |tui: &Tui| {
         tui.app.notice().is_some_and(|notice| notice.starts_with("This is the last page."))
     };
-    while !is_finished(&tui) && !tui.frame().is_result() {
+    while !is_finished(&tui) && !tui.frame().shows_student_result() {
         assert!(frames.len() < MAX_PRESSES, "{}", tui.text());
         let expected = Expected::of(&tui);
         problems.extend(screen_problems(&mut tui, &expected, sizes));
@@ -250,7 +250,7 @@ fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
     assert_eq!(tui.frame().page, lesson.pages.len(), "{}", lesson.id);
     // Line mode runs the executable's own copy of the lesson. Its frames differ if
     // `lessons_to_page_through` has removed timed simulations, so such a lesson is skipped.
-    if sample(built_in_lessons()).any(|built_in| built_in == lesson) {
+    if sample_in_debug_build(built_in_lessons()).any(|built_in| built_in == lesson) {
         problems.extend(line_mode_problems(lesson, &frames));
     }
     problems

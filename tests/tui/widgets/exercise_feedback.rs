@@ -94,7 +94,7 @@ fn task_that_was_skipped_is_not_called_solved() {
     let mut tui = Tui::lesson(&lesson("introduction"));
     tui.enter("j", "Sell the seat twice, without majorities");
     tui.press("> left");
-    assert!(tui.frame().concludes_task());
+    assert!(tui.frame().shows_solved_task());
     tui.does_not_show("SOLVED");
 }
 

@@ -17,7 +17,7 @@ use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{
     DrawnScreen, cluster, continue_at_random, sandbox, sandbox_after, slide,
 };
-use crate::{rounds, scaled};
+use crate::{reduced_in_debug_build, scaled_case_count};
 
 /// Opens a sandbox in which three p1a messages wait at each acceptor. It ends with an unrelated
 /// crash, because the messages that the last step sent would keep their labels.
@@ -28,7 +28,7 @@ fn crowd() -> Tui {
 fn is_folded(tui: &Tui) -> bool {
     let messages = tui.scene().picture.messages;
     let mut waiting = messages.iter().filter(|message| message.state == MessageState::Deliverable);
-    waiting.any(|message| message.prominence == Prominence::Minor)
+    waiting.any(|message| message.prominence == Prominence::PreferablyDot)
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn only_messages_that_share_an_acceptor_fold_and_folding_does_not_flicker() {
         let messages = tui.scene().picture.messages;
         let waiting = messages.iter().filter(|message| message.state == MessageState::Deliverable);
         let columns = waiting.clone().counts_by(|message| anchor_in_flight(message.envelope));
-        for dot in waiting.filter(|message| message.prominence == Prominence::Minor) {
+        for dot in waiting.filter(|message| message.prominence == Prominence::PreferablyDot) {
             let process = anchor_in_flight(dot.envelope);
             assert!(matches!(process, ProcessId::Acceptor(_)) && columns[&process] > 1);
         }
@@ -124,7 +124,7 @@ fn assert_no_message_vanishes(tui: &Tui) {
         .picture
         .messages
         .iter()
-        .filter(|message| message.has_label() && message.state == MessageState::Deliverable)
+        .filter(|message| message.has_own_label() && message.state == MessageState::Deliverable)
     {
         let acceptor @ ProcessId::Acceptor(_) = anchor_in_flight(message.envelope) else {
             continue;
@@ -161,13 +161,13 @@ fn no_message_vanishes_with_five_acceptors() {
         tui.press("o right right enter").press(keys);
         tuis.push(tui);
     }
-    for (seed, size) in (0..rounds(5)).cartesian_product([(80, 22), (80, 24)]) {
+    for (seed, size) in (0..scaled_case_count(5)).cartesian_product([(80, 22), (80, 24)]) {
         let mut tui = Tui::sandbox(cluster(5, 2, 2));
         tui.size = size;
         continue_at_random(tui, seed, |tui| assert_no_message_vanishes(tui));
     }
     for tui in &mut tuis {
-        for _ in 0..scaled(100) {
+        for _ in 0..reduced_in_debug_build(100) {
             if tui.scene().next_action.is_none() {
                 break;
             }

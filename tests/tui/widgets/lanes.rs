@@ -25,7 +25,7 @@ use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::Color;
 
 use crate::common::screen::Tui;
-use crate::{rounds, sample};
+use crate::{sample_in_debug_build, scaled_case_count};
 
 use crate::tui::fixtures::{
     DrawnScreen, for_each_lesson_frame, play_at_random, sandbox, sandbox_after,
@@ -161,7 +161,7 @@ fn assert_held_messages_are_dots_on_their_senders_side(screen: &DrawnScreen, tui
     let walls_before = |x| (0..x).filter(|x| screen.buf[(*x, bottom)].symbol() == "║").count();
     let blocked: Vec<_> = screen
         .dots()
-        .filter(|(envelope, _)| !world.are_connected(envelope.from, envelope.to))
+        .filter(|(envelope, _)| !world.is_link_intact(envelope.from, envelope.to))
         .collect();
     for (envelope, dot) in &blocked {
         if let Some((_, sender)) = screen.nodes().find(|(id, _)| *id == envelope.from) {
@@ -198,7 +198,7 @@ fn assert_walls_are_whole(screen: &DrawnScreen, walls: usize) {
 fn labels_wires_dots_and_walls_match_the_state_in_random_runs() {
     let (mut deliveries, mut wires, mut held, mut lost_and_held) = (0, 0, 0, 0);
     // Odd and even seeds use different partitions, so at least two seeds are needed.
-    for seed in 0..rounds(3).max(2) {
+    for seed in 0..scaled_case_count(3).max(2) {
         for size in [(80, 24), (100, 30), (120, 36)] {
             let mut steps = 0;
             play_at_random(seed, size, |tui| {
@@ -316,7 +316,7 @@ fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
         let scene = tui.scene();
         let is_next_written = tui.next_message().is_none_or(|next| new.contains_key(next));
         let is_milestone = scene.picture.messages.iter().any(|message| {
-            message.is_just_delivered() && message.prominence <= Prominence::Featured
+            message.is_just_delivered() && message.prominence <= Prominence::ImportantDelivery
         });
         assert!(is_next_written || is_milestone, "{after}");
         for sent in tui.run_tree().last_step().unwrap().sent_messages() {
@@ -339,7 +339,7 @@ fn no_step_moves_the_label_of_another_message_in_the_default_run_or_after_a_pree
             tui
         };
         all.extend(label_jumps(&mut open(), 80));
-        for steps in sample([5, 10, 14, 17, 24, 31, 41]) {
+        for steps in sample_in_debug_build([5, 10, 14, 17, 24, 31, 41]) {
             all.extend(label_jumps(open().repeat("space", steps).press("p enter"), 40));
         }
     }

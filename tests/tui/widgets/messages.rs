@@ -13,7 +13,7 @@ use ratatui::layout::Position;
 
 use crate::common::screen::{Tui, lesson};
 use crate::engine::timeline::link;
-use crate::rounds;
+use crate::scaled_case_count;
 
 use crate::tui::fixtures::{DrawnScreen, cluster, play_at_random, sandbox_after};
 
@@ -113,7 +113,7 @@ fn default_run_draws_and_numbers_every_message() {
 #[test]
 fn every_message_is_written_or_a_dot_or_counted_in_random_play() {
     let mut totals = [0; 3];
-    for seed in 0..rounds(3) {
+    for seed in 0..scaled_case_count(3) {
         for size in [(80, 24), (100, 30), (120, 36)] {
             play_at_random(seed, size, |tui| {
                 for (total, part) in totals.iter_mut().zip(account_for_messages(tui)) {

@@ -10,7 +10,7 @@ use paxoscope::tui::widgets::{self, Overflow, STANDARD_SCREEN_SIZE};
 
 use crate::common::random_run::Schedule;
 use crate::common::screen::Tui;
-use crate::rounds;
+use crate::scaled_case_count;
 
 const LATE_P1A: &str = r#"Page(
     title: "T", shows: ["leaders.ballot_num", "A0.ballot_num"], panels: [code],
@@ -54,7 +54,7 @@ fn code_and_picture_are_about_the_same_message() {
     for (key, receiver, has_run) in [("", "A0", false), ("space", "A0", true)] {
         let scene = tui.press(key).scene();
         let next = scene.picture.messages.iter().find(|message| message.is_next);
-        let subject = scene.picture.messages.iter().find(|message| message.is_subject);
+        let subject = scene.picture.messages.iter().find(|message| message.is_subject_of_picture);
         let subject = subject.or(next).unwrap();
         assert!([subject.envelope.from, subject.envelope.to].contains(&receiver.parse().unwrap()));
         assert!(
@@ -88,7 +88,7 @@ fn indentation(line: &ExecutedLine) -> usize {
 
 #[test]
 fn no_line_of_code_that_must_have_run_is_shown_as_skipped() {
-    for seed in 0..rounds(40) {
+    for seed in 0..scaled_case_count(40) {
         let mut state = State::new(&Setup::default()).unwrap();
         let mut schedule = Schedule::new(seed, Schedule::FAULTS);
         for _ in 0..400 {
@@ -140,7 +140,7 @@ fn panel_that_leaves_no_room_for_the_boxes_is_reported_as_an_overflow() {
         widgets::lesson_frame_overflow(&tui.app, STANDARD_SCREEN_SIZE)
     };
     assert_eq!(overflow(r#"shows: ["L0.ballot_num"],"#), None);
-    assert_eq!(overflow(""), Some(Overflow::Panel));
+    assert_eq!(overflow(""), Some(Overflow::CodeOrLogPanel));
 }
 
 #[test]

@@ -44,8 +44,8 @@ impl ReportRequest {
     pub(super) fn new(app: &App) -> Self {
         Self {
             asked_at: Instant::now(),
-            files_open_in_app: app.workspace().open_save_files().cloned().collect(),
-            lesson_file: app.workspace().open_lesson_file().cloned(),
+            files_open_in_app: app.workspace().files_of_open_sessions().cloned().collect(),
+            lesson_file: app.workspace().file_of_open_custom_lesson().cloned(),
             should_scan_runs: app.session().is_none(),
         }
     }

@@ -107,7 +107,8 @@ impl Worker {
 /// show the error.
 fn read_run_for_listing(path: &Path) -> SaveData {
     let stem = file_stem(path);
-    let parsed = file_io::read_text(path).and_then(|text| Scenario::parse_head(&stem, &text));
+    let parsed =
+        file_io::read_text(path).and_then(|text| Scenario::parse_summary_fields(&stem, &text));
     match parsed {
         Ok(head) => SaveData::Run(stem, head),
         Err(_) => SaveData::unreadable_run(&stem),

@@ -119,11 +119,11 @@ impl BallotSearch {
     /// Returns `None` if the run has a reconfiguration, or if `goal` is a predicate other than
     /// `Active`, or `Chosen` with a slot and a command.
     pub fn new(start: &State, goal: &Goal, max_work_units: usize) -> Option<Self> {
-        if start.world.context().has_reconfiguration() {
+        if start.world.context().has_reconfiguration_request() {
             return None;
         }
         let slot_groups = slot_groups(start, goal)?;
-        let covers_every_run = Self::can_rule_out(start);
+        let covers_every_run = Self::can_be_exhaustive(start);
         let mut passes = VecDeque::new();
         if start.world.context().options.bugs.is_empty() {
             passes.extend(slot_groups.iter().cloned().map(Pass::exhaustive));
@@ -148,11 +148,11 @@ impl BallotSearch {
     }
 
     /// Returns `true` if sorting loses no run from `start`, so that a search can be exhaustive.
-    pub fn can_rule_out(start: &State) -> bool {
+    pub fn can_be_exhaustive(start: &State) -> bool {
         let options = &start.world.context().options;
-        !options.has_any_bug()
-            && !start.monitor.has_deviated()
-            && !start.world.context().has_reconfiguration()
+        !options.has_bug_or_unsafe_storage()
+            && !start.monitor.has_deviated_from_correct_paxos()
+            && !start.world.context().has_reconfiguration_request()
             && !options.garbage_collection
             && start.history().sent_count(MessageKind::Progress) == 0
     }
@@ -163,7 +163,7 @@ impl BallotSearch {
     }
 
     /// Returns the empty run at which the next pass begins. Tests use it to audit the fingerprints.
-    pub fn next_root(&self) -> Option<SortedRun> {
+    pub fn first_run_of_next_pass(&self) -> Option<SortedRun> {
         let pass = self.passes.front()?.clone();
         Some(SortedRun::new(&self.start, &self.goal, pass))
     }
@@ -210,7 +210,7 @@ impl BallotSearch {
     /// Returns the extensions of the oldest run in the queue, or else the root of the next pass.
     fn next_runs(&mut self) -> Option<Vec<SortedRun>> {
         let Some(run) = self.queue.pop_front() else {
-            let root = self.next_root()?;
+            let root = self.first_run_of_next_pass()?;
             self.passes.pop_front();
             return Some(vec![root]);
         };
@@ -278,7 +278,7 @@ fn slot_groups(start: &State, goal: &Goal) -> Option<Vec<Vec<Slot>>> {
                 .leaders()
                 .iter()
                 .filter_map(|leader| leader.state.proposals.keys().next_back());
-            let last_used = proposed.copied().max().max(start.history().last_slot());
+            let last_used = proposed.copied().max().max(start.history().last_used_slot());
             // All unused slots behave alike, so searching one is enough.
             let unused = last_used.map_or(options.first_slot, Slot::next);
             let slots_per_group =
@@ -294,7 +294,7 @@ fn slot_groups(start: &State, goal: &Goal) -> Option<Vec<Vec<Slot>>> {
 fn bounded_passes(world: &World, slot_groups: &[Vec<Slot>]) -> Vec<Pass> {
     let options = &world.context().options;
     let mut budget = Budget::default();
-    if !StableField::REQUIRED.iter().all(|&field| options.survives_crash(field)) {
+    if !StableField::MUST_SURVIVE_CRASH.iter().all(|&field| options.survives_crash(field)) {
         let restarts = 1 + world.crashed_machines().count();
         budget = budget.with_limit(ActionKind::Restart, u8::try_from(restarts).ok());
     }

@@ -239,7 +239,8 @@ impl SortedRun {
         };
         for leader in self.running_leaders() {
             let own_ballot = Ballot { leader: leader.id, ..ballot };
-            let may_use_ballot = self.world().context().effective_ballot(own_ballot) == ballot;
+            let may_use_ballot =
+                self.world().context().ballot_subject_to_bugs(own_ballot) == ballot;
             if may_use_ballot && !(leader.has_scouted && leader.ballot_num >= ballot) {
                 runs.push(self.after_election(leader, own_ballot)?);
             }
@@ -296,7 +297,7 @@ impl SortedRun {
             Goal::HighestPValues(wanted) => {
                 // Without a bug, a ballot has only one command, so the goal may dictate it.
                 let turn = self.turn.filter(|_| self.pass().mode == ProposalMode::Exhaustive);
-                let named = turn.and_then(|turn| wanted.command_in(turn));
+                let named = turn.and_then(|turn| wanted.command_in_ballot(turn));
                 let commands = named.map_or_else(|| wanted.commands(), |command| [command].into());
                 commands.into_iter().map(CommandId::name).collect()
             }
@@ -425,7 +426,7 @@ impl SortedRun {
             // The goal wants no vote here, and only a bug can take a vote away.
             None => self.pass().mode == ProposalMode::Exhaustive,
         };
-        !wanted.holds_where(self.world(), is_too_late_to_change)
+        !wanted.holds_for_ballots(self.world(), is_too_late_to_change)
     }
 
     /// Returns `true` if the turn of `ballot` is running.

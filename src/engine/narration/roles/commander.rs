@@ -6,7 +6,9 @@ use crate::engine::narration::description::{
 };
 use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::narration::phrases::{format_n_more, spell_number};
-use crate::engine::protocol::{Ballot, CommanderBranch, Leader, OnLowerP2b, PValue, Phase, Quorum};
+use crate::engine::protocol::{
+    Ballot, CommanderBranch, Leader, OnLowerP2b, PValue, Phase, QuorumTally,
+};
 
 impl LeaderStepNarrator<'_> {
     /// Describes the step in which a handler took `branch`. Returns `None` for a minor branch.
@@ -18,7 +20,7 @@ impl LeaderStepNarrator<'_> {
         Some(match branch {
             CommanderBranch::P2bCounted { pvalue, waitfor } => {
                 let commander = self.before.commanders.get(&pvalue)?;
-                let quorum = commander.quorum(self.context()).waiting_for(waitfor);
+                let quorum = commander.quorum(self.context()).with_replies_from_all_except(waitfor);
                 if quorum.is_reached() {
                     self.describe_decision(pvalue, quorum)
                 } else if waitfor == commander.waitfor {
@@ -47,13 +49,13 @@ impl LeaderStepNarrator<'_> {
         })
     }
 
-    fn describe_counted_vote(self, pvalue: PValue, quorum: Quorum) -> StepDescription {
+    fn describe_counted_vote(self, pvalue: PValue, quorum: QuorumTally) -> StepDescription {
         let Self { view, id, .. } = self;
         let voters = self.step.after.history().voters(&pvalue);
         let (verb, vote_count) = verb_and_reply_count(quorum, voters, "vote");
         let name = view.command_name(pvalue.command);
         let pvalue_text = view.pvalue_notation(pvalue);
-        let missing = quorum.missing();
+        let missing = quorum.missing_reply_count();
         let more = spell_number(missing);
         let needs = format!("{id} needs {}", format_n_more(missing, "vote"));
         StepDescription {
@@ -62,7 +64,7 @@ impl LeaderStepNarrator<'_> {
         }
     }
 
-    fn describe_decision(self, pvalue: PValue, quorum: Quorum) -> StepDescription {
+    fn describe_decision(self, pvalue: PValue, quorum: QuorumTally) -> StepDescription {
         let Self { view, id, .. } = self;
         let voters = self.step.after.history().voters(&pvalue);
         let (verb, vote_count) = verb_and_reply_count(quorum, voters, "vote");
@@ -139,7 +141,10 @@ pub(crate) fn trace_branch(
                 BallotOperator::Equal,
                 ballot,
             );
-            trace.record_quorum_condition(&QUORUM_CHECK, quorum.waiting_for(waitfor));
+            trace.record_quorum_condition(
+                &QUORUM_CHECK,
+                quorum.with_replies_from_all_except(waitfor),
+            );
         }
         CommanderBranch::P2bQuorum { .. } => trace.record_lines(&[&SEND_DECISION]),
         CommanderBranch::P2bPreempted { pvalue } => {

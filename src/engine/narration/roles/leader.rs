@@ -21,7 +21,7 @@ use crate::engine::narration::phrases::{
 use crate::engine::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch,
     Leader, LeaderBranch, LeaderId, Message, MessageKind, OnPreempted, PValue, Phase, ProcessId,
-    ProtocolContext, Quorum, ScoutBranch, SharedSet, Slot,
+    ProtocolContext, QuorumTally, ScoutBranch, SharedSet, Slot,
 };
 use crate::engine::sim::{Action, ProcessRef, Step};
 use crate::engine::wording::comma_separated;
@@ -40,7 +40,7 @@ pub(crate) fn describe_leader_step(
         HandlerBranch::Client(_)
         | HandlerBranch::Replica(_)
         | HandlerBranch::Acceptor(_)
-        | HandlerBranch::Collection(_) => None,
+        | HandlerBranch::GarbageCollection(_) => None,
     });
     description.unwrap_or_else(|| StepDescription::for_ignored_message(id))
 }
@@ -298,7 +298,7 @@ impl<'a> LeaderStepNarrator<'a> {
 /// Returns the verb and the object of `L0 has two votes`. The verb is `counts` if a bug has made
 /// the leader count more replies than there are `actual_repliers`.
 pub(super) fn verb_and_reply_count(
-    quorum: Quorum,
+    quorum: QuorumTally,
     actual_repliers: AcceptorSet,
     noun: &str,
 ) -> (&'static str, String) {
@@ -392,7 +392,7 @@ pub fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     // After a reconfiguration, an unreported slot need not be free: its acceptors may not have been
     // asked yet.
     let free_slots_sentence = describe_free_slots(&takeover, first_slot..=last_slot)
-        .filter(|_| !world.context().has_reconfiguration());
+        .filter(|_| !world.context().has_reconfiguration_request());
     let format_vote =
         |pvalue: PValue| format!("{} ({})", view.command_name(pvalue.command), pvalue.ballot);
     let comparisons = takeover.forced.iter().filter_map(|proposal| {
@@ -657,7 +657,7 @@ impl NarrationPrecedence {
     fn of_branch(branch: HandlerBranch, before: &Leader) -> Self {
         match branch {
             HandlerBranch::Leader(branch) => Self::of_leader_branch(branch, before),
-            HandlerBranch::Collection(_)
+            HandlerBranch::GarbageCollection(_)
             | HandlerBranch::Scout(ScoutBranch::P1bQuorum)
             | HandlerBranch::Commander(
                 CommanderBranch::Spawn { .. } | CommanderBranch::P2bQuorum { .. },

@@ -6,7 +6,9 @@ use crate::engine::narration::description::{
 };
 use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::narration::phrases::{format_n_more, spell_number};
-use crate::engine::protocol::{AcceptorId, Ballot, Leader, Message, Phase, Quorum, ScoutBranch};
+use crate::engine::protocol::{
+    AcceptorId, Ballot, Leader, Message, Phase, QuorumTally, ScoutBranch,
+};
 use crate::engine::wording::format_count;
 
 impl LeaderStepNarrator<'_> {
@@ -21,7 +23,7 @@ impl LeaderStepNarrator<'_> {
             }
             ScoutBranch::P1bCounted { ballot, waitfor } => {
                 let scout = self.before.scouts.get(&ballot)?;
-                let quorum = scout.quorum(self.context()).waiting_for(waitfor);
+                let quorum = scout.quorum(self.context()).with_replies_from_all_except(waitfor);
                 if quorum.is_reached() {
                     // Usually the leader handles `adopted` in this same step, and that is narrated
                     // instead. With the option `local stepped`, it does so in a later step.
@@ -43,7 +45,7 @@ impl LeaderStepNarrator<'_> {
         })
     }
 
-    fn describe_last_promise(self, ballot: Ballot, quorum: Quorum) -> StepDescription {
+    fn describe_last_promise(self, ballot: Ballot, quorum: QuorumTally) -> StepDescription {
         let id = self.id;
         let promisers = self.step.after.history().acceptors_that_promised(ballot);
         let (verb, promise_count) = verb_and_reply_count(quorum, promisers, "promise");
@@ -57,12 +59,12 @@ impl LeaderStepNarrator<'_> {
         self,
         ballot: Ballot,
         from: AcceptorId,
-        quorum: Quorum,
+        quorum: QuorumTally,
     ) -> StepDescription {
         let Self { view, id, .. } = self;
         let promisers = self.step.after.history().acceptors_that_promised(ballot);
         let (verb, promise_count) = verb_and_reply_count(quorum, promisers, "promise");
-        let missing = quorum.missing();
+        let missing = quorum.missing_reply_count();
         let more = spell_number(missing);
         let progress = format!("{id} {verb} {promise_count} and needs {more} more.");
         let with_report = |max_listed| {
@@ -124,7 +126,10 @@ pub(crate) fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: &Leader, bra
                 BallotOperator::Equal,
                 ballot,
             );
-            trace.record_quorum_condition(&QUORUM_CHECK, quorum.waiting_for(waitfor));
+            trace.record_quorum_condition(
+                &QUORUM_CHECK,
+                quorum.with_replies_from_all_except(waitfor),
+            );
         }
         ScoutBranch::P1bQuorum => {
             trace.record_lines(&[&SEND_ADOPTED]);

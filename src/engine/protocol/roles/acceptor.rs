@@ -1,8 +1,8 @@
 //! The acceptor (Figure 4 of the PMMC paper): the fault-tolerant memory of Paxos.
 
 use crate::engine::protocol::{
-    AcceptorBranch, Ballot, CollectionBranch, HandlerOutput, Message, P2aRule, PValue, ProcessId,
-    ProtocolContext, Role, SharedSet, Slot, StableField,
+    AcceptorBranch, Ballot, GarbageCollectionBranch, HandlerOutput, Message, P2aRule, PValue,
+    ProcessId, ProtocolContext, Role, SharedSet, Slot, StableField,
 };
 
 /// The state of an acceptor (Figure 4).
@@ -93,7 +93,7 @@ impl Acceptor {
         // won't use the slot.
         if vote.slot < self.gc_slot {
             self.accepted.remove(&vote);
-            output.record_branch(CollectionBranch::VoteNotKept);
+            output.record_branch(GarbageCollectionBranch::VoteNotKept);
         } else if ctx.options.state_reduction {
             self.discard_earlier_pvalues(vote, output);
         }
@@ -101,7 +101,7 @@ impl Acceptor {
 
     /// Garbage collection (section 4.2): discards the pvalues of all slots below `gc_slot`.
     fn on_collect(&mut self, gc_slot: Slot, output: &mut HandlerOutput) {
-        output.record_branch(CollectionBranch::CollectReceived { gc_slot });
+        output.record_branch(GarbageCollectionBranch::CollectReceived { gc_slot });
         if gc_slot > self.gc_slot {
             self.gc_slot = gc_slot;
             self.accepted.retain(|pvalue| pvalue.slot >= gc_slot);

@@ -7,7 +7,7 @@ use crate::engine::protocol::handler_branch::CommanderBranch;
 use crate::engine::protocol::message::Message;
 use crate::engine::protocol::options::OnLowerP2b;
 use crate::engine::protocol::process_id::{AcceptorId, LeaderId};
-use crate::engine::protocol::quorum::{AcceptorSet, Quorum};
+use crate::engine::protocol::quorum::{AcceptorSet, QuorumTally};
 use crate::engine::protocol::role::{HandlerOutput, ThreadStatus};
 
 /// The state of a commander (Figure 6a), which tries to get one pvalue accepted by a quorum.
@@ -70,7 +70,8 @@ impl Commander {
 
     /// Returns the tally of votes so far. The commander needs a majority of its acceptors, unless
     /// the run sets another quorum size.
-    pub fn quorum(&self, ctx: &ProtocolContext) -> Quorum {
-        ctx.effective_quorum(Phase::Two, self.configuration).waiting_for(self.waitfor)
+    pub fn quorum(&self, ctx: &ProtocolContext) -> QuorumTally {
+        ctx.quorum_subject_to_bugs(Phase::Two, self.configuration)
+            .with_replies_from_all_except(self.waitfor)
     }
 }

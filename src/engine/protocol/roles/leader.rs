@@ -9,10 +9,10 @@ use std::ops::Range;
 use self::reconfiguration::KnownConfigurations;
 use crate::engine::protocol::role::ThreadStatus;
 use crate::engine::protocol::{
-    AcceptorId, Ballot, CollectionBranch, CommandId, Commander, CommanderBranch, Configuration,
-    HandlerOutput, LeaderBranch, LeaderId, Message, OnPreempted, PValue, ProcessId,
-    ProtocolContext, ReplicaId, Role, Scout, ScoutBranch, SharedMap, SharedSet, Slot, StableField,
-    pmax,
+    AcceptorId, Ballot, CommandId, Commander, CommanderBranch, Configuration,
+    GarbageCollectionBranch, HandlerOutput, LeaderBranch, LeaderId, Message, OnPreempted, PValue,
+    ProcessId, ProtocolContext, ReplicaId, Role, Scout, ScoutBranch, SharedMap, SharedSet, Slot,
+    StableField, pmax,
 };
 
 /// The state of a leader: the three variables of Figure 7, and then what we add to them.
@@ -109,7 +109,7 @@ impl Leader {
             // which is safe: the acceptors that have adopted the higher ballot reject its
             // commanders.
             if ctx.options.on_preempted == OnPreempted::Rescout {
-                self.run_for_office(ctx, output);
+                self.start_next_election(ctx, output);
             }
         } else {
             output.record_branch(LeaderBranch::PreemptedStale { by });
@@ -118,7 +118,7 @@ impl Leader {
 
     /// `ballot_num := (r' + 1, self()); spawn(Scout(self(), acceptors, ballot_num))`. The first
     /// election keeps the initial ballot. No ballot is ever used twice (invariant D7).
-    pub fn run_for_office(&mut self, ctx: &ProtocolContext, output: &mut HandlerOutput) {
+    pub fn start_next_election(&mut self, ctx: &ProtocolContext, output: &mut HandlerOutput) {
         let mut ballot = Ballot::initial(self.id);
         if self.has_scouted {
             let highest = self.preempted_by.unwrap_or(self.ballot_num);
@@ -167,7 +167,7 @@ impl Leader {
     /// `var ballot_num = (0, self()), active = false, proposals = ∅`
     ///
     /// Figure 7 then spawns the first scout. Here the caller decides when, and calls
-    /// [`Self::run_for_office`].
+    /// [`Self::start_next_election`].
     pub fn new(id: LeaderId, ctx: &ProtocolContext) -> Self {
         Self {
             ballot_num: Ballot::initial(id),
@@ -181,7 +181,7 @@ impl Leader {
             decisions: SharedMap::new(),
             gc_slot: Slot::default(),
             slot_outs: BTreeMap::new(),
-            configurations: ctx.has_reconfiguration().then(Box::default),
+            configurations: ctx.has_reconfiguration_request().then(Box::default),
         }
     }
 }
@@ -203,7 +203,8 @@ impl Role for Leader {
                 self.learn_configuration(ctx, configuration, slot, output);
                 // Invariant C1: a garbage-collected slot is missing from `proposals`, but not free.
                 if slot < self.gc_slot {
-                    output.record_branch(CollectionBranch::ProposalIgnored { slot, command });
+                    output
+                        .record_branch(GarbageCollectionBranch::ProposalIgnored { slot, command });
                 } else {
                     self.on_propose(ctx, slot, command, output);
                 }
@@ -433,7 +434,7 @@ impl Leader {
         slot_out: Slot,
         output: &mut HandlerOutput,
     ) {
-        output.record_branch(CollectionBranch::ProgressReceived { from });
+        output.record_branch(GarbageCollectionBranch::ProgressReceived { from });
         let reported = self.slot_outs.entry(from).or_default();
         *reported = slot_out.max(*reported);
         let slot_outs = self.slot_outs.values().copied();
@@ -442,7 +443,7 @@ impl Leader {
         self.collect_garbage(gc_slot, output);
         // A lost `collect` needs no retransmission, because the next one covers it.
         if has_gc_slot_advanced && self.active {
-            output.record_branch(CollectionBranch::CollectSent);
+            output.record_branch(GarbageCollectionBranch::CollectSent);
             let acceptors = ctx.acceptors_of(self.latest_configuration());
             output.broadcast(acceptors.iter(), &Message::Collect { gc_slot });
         }
@@ -452,7 +453,7 @@ impl Leader {
     /// one of their decisions has to get it from another replica.
     fn collect_garbage(&mut self, gc_slot: Slot, output: &mut HandlerOutput) {
         if gc_slot > self.gc_slot {
-            output.record_branch(CollectionBranch::LeaderCollects);
+            output.record_branch(GarbageCollectionBranch::LeaderCollects);
             self.gc_slot = gc_slot;
             self.proposals.retain(|&slot, _| slot >= gc_slot);
             self.decisions.retain(|&slot, _| slot >= gc_slot);

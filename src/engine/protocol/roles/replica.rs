@@ -2,9 +2,9 @@
 //! slot order.
 
 use crate::engine::protocol::{
-    CollectionBranch, CommandId, Configuration, Decisions, HandlerOutput, KeyValueStore, Message,
-    OnDuplicateRequest, OpResult, ProcessId, ProtocolContext, ReplicaBranch, ReplicaId, Role,
-    SharedList, SharedMap, Slot, StableField,
+    CommandId, Configuration, Decisions, GarbageCollectionBranch, HandlerOutput, KeyValueStore,
+    Message, OnDuplicateRequest, OpResult, ProcessId, ProtocolContext, ReplicaBranch, ReplicaId,
+    Role, SharedList, SharedMap, Slot, StableField,
 };
 
 /// The state of a replica: the variables of Figure 1, and then what we add to them.
@@ -317,7 +317,7 @@ impl Replica {
     ) {
         let slot_out = self.slot_out;
         if ctx.options.garbage_collection && slot_out > old_slot_out {
-            output.record_branch(CollectionBranch::ProgressSent);
+            output.record_branch(GarbageCollectionBranch::ProgressSent);
             output.broadcast(ctx.cluster.leaders(), &Message::Progress { slot_out });
         }
     }
@@ -344,7 +344,7 @@ impl Replica {
     /// Returns the configuration that decides `slot`, or `None` if a command that the replica has
     /// yet to perform could change it.
     pub fn configuration_of(&self, ctx: &ProtocolContext, slot: Slot) -> Option<Configuration> {
-        if ctx.has_reconfiguration() && slot >= self.slot_out.plus(ctx.options.window) {
+        if ctx.has_reconfiguration_request() && slot >= self.slot_out.plus(ctx.options.window) {
             return None;
         }
         let latest = self
@@ -377,18 +377,19 @@ mod tests {
         let options = ProtocolOptions { window: 2, ..ProtocolOptions::default() };
         let ctx = ProtocolContext::new(Cluster::default(), options);
         let mut replica = Replica::new(ReplicaId(0), &ctx);
-        let request = |command| Message::Request { command: CommandId::lettered(command) };
-        let decision = Message::Decision { slot: Slot(2), command: CommandId::lettered(1) };
+        let request = |command| Message::Request { command: CommandId::with_default_name(command) };
+        let decision =
+            Message::Decision { slot: Slot(2), command: CommandId::with_default_name(1) };
         let mut output = HandlerOutput::default();
         for message in [request(0), decision, request(2)] {
             output = HandlerOutput::default();
             replica.handle(&ctx, ClientId(0).into(), &message, &mut output);
         }
-        let command = CommandId::lettered(2);
+        let command = CommandId::with_default_name(2);
         let queued = ReplicaBranch::RequestQueued { command };
         let window_full = ReplicaBranch::WindowFull { command };
         assert_eq!(output.branches, [queued.into(), window_full.into()]);
-        assert_eq!(replica.requests, [CommandId::lettered(2)]);
+        assert_eq!(replica.requests, [CommandId::with_default_name(2)]);
         assert_eq!(replica.slot_in, Slot(3));
     }
 }

@@ -7,7 +7,7 @@ use crate::engine::protocol::context::{Phase, ProtocolContext};
 use crate::engine::protocol::handler_branch::ScoutBranch;
 use crate::engine::protocol::message::Message;
 use crate::engine::protocol::process_id::{AcceptorId, LeaderId};
-use crate::engine::protocol::quorum::{AcceptorSet, Quorum};
+use crate::engine::protocol::quorum::{AcceptorSet, QuorumTally};
 use crate::engine::protocol::role::{HandlerOutput, ThreadStatus};
 
 /// The state of a scout (Figure 6b), which tries to get one ballot adopted by a quorum.
@@ -72,7 +72,8 @@ impl Scout {
 
     /// Returns the tally of promises so far. The scout needs a majority of its acceptors, unless
     /// the run sets another quorum size.
-    pub fn quorum(&self, ctx: &ProtocolContext) -> Quorum {
-        ctx.effective_quorum(Phase::One, self.configuration).waiting_for(self.waitfor)
+    pub fn quorum(&self, ctx: &ProtocolContext) -> QuorumTally {
+        ctx.quorum_subject_to_bugs(Phase::One, self.configuration)
+            .with_replies_from_all_except(self.waitfor)
     }
 }

@@ -168,7 +168,7 @@ pub struct Monitor {
     ever_violated_invariants: BTreeSet<Invariant>,
     first_violated_invariant: Option<Invariant>,
     newly_chosen_pvalue: Option<PValue>,
-    has_deviated: bool,
+    has_deviated_from_correct_paxos: bool,
     elections_without_progress: usize,
     /// The leader that started the last of the `elections_without_progress`.
     last_candidate: Option<ProcessId>,
@@ -186,7 +186,7 @@ impl Monitor {
             ever_violated_invariants: BTreeSet::new(),
             first_violated_invariant: None,
             newly_chosen_pvalue: None,
-            has_deviated: world.start_deviates_from_correct_paxos(),
+            has_deviated_from_correct_paxos: world.start_deviates_from_correct_paxos(),
             elections_without_progress: 0,
             last_candidate: None,
         };
@@ -208,8 +208,8 @@ impl Monitor {
 
     /// Returns `true` if the initial state or any step so far differs from that of correct Paxos.
     /// Enabling a bug is not enough: it must have had an effect.
-    pub fn has_deviated(&self) -> bool {
-        self.has_deviated
+    pub fn has_deviated_from_correct_paxos(&self) -> bool {
+        self.has_deviated_from_correct_paxos
     }
 
     /// Returns the invariants that have been violated at any point of the run so far.
@@ -252,7 +252,8 @@ impl Monitor {
         events: &[Event],
         after: &World,
     ) {
-        self.has_deviated = self.has_deviated || before.step_deviates(action, events, after);
+        self.has_deviated_from_correct_paxos = self.has_deviated_from_correct_paxos
+            || before.step_deviates_from_correct_paxos(action, events, after);
 
         let old_history = self.history.clone();
         self.history.record_events(after.context(), events);

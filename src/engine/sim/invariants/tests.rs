@@ -14,7 +14,7 @@ const A1: ProcessId = ProcessId::Acceptor(AcceptorId(1));
 const L0: ProcessId = ProcessId::Leader(LeaderId(0));
 const R0: ProcessId = ProcessId::Replica(ReplicaId(0));
 const SLOT: Slot = Slot(1);
-const B: CommandId = CommandId::lettered(1);
+const B: CommandId = CommandId::with_default_name(1);
 
 /// Returns a state in which A is decided for slot 1 in ballot 0.0, and B has been requested.
 /// A writes a key, and B reads it.
@@ -70,7 +70,7 @@ impl IncorrectStep {
                 self.spawn_commander(b_in_higher_ballot);
             }
             Invariant::DecidedIsChosen => self.decide(B),
-            Invariant::DecidedWasRequested => self.decide(CommandId::lettered(2)),
+            Invariant::DecidedWasRequested => self.decide(CommandId::with_default_name(2)),
             Invariant::PromiseReportsVotes => {
                 acceptor.ballot_num = Some(higher);
                 let promise = Message::P1b {

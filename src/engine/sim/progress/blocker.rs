@@ -7,7 +7,8 @@ use itertools::{Itertools, iproduct};
 
 use super::possibilities::PossibleFutures;
 use crate::engine::protocol::{
-    AcceptorId, Bug, Leader, LeaderId, OnLowerP2b, PValue, Phase, Quorum, Replica, ReplicaId, Slot,
+    AcceptorId, Bug, Leader, LeaderId, OnLowerP2b, PValue, Phase, QuorumTally, Replica, ReplicaId,
+    Slot,
 };
 use crate::engine::sim::World;
 
@@ -23,7 +24,7 @@ pub enum NewCommandBlocker {
     NoLeader,
     /// This leader can't complete this phase. The third field counts each acceptor that the leader
     /// can reach as if it had replied.
-    NoQuorum(LeaderId, Phase, Quorum),
+    NoQuorum(LeaderId, Phase, QuorumTally),
     /// This leader reaches enough acceptors, but no replica.
     NoReplica(LeaderId),
     /// This replica lacks old decisions, and reaches no replica that has them. Their slots were
@@ -32,16 +33,16 @@ pub enum NewCommandBlocker {
     /// This replica could get a command decided, but reaches no client.
     NoClient(ReplicaId),
     /// This leader is active, but its commander for this slot has exited without a decision.
-    Abandoned(LeaderId, Slot),
+    CommanderExited(LeaderId, Slot),
     /// A quorum for this slot needs this acceptor, which a bug keeps from changing its vote.
     VoteRefused(AcceptorId, Slot),
     /// The first leader could decide, but won't take over while the second replies to its pings.
     /// The third field is what blocks the second leader.
-    HeldBack(LeaderId, LeaderId, Box<Self>),
+    DefersToBlockedLeader(LeaderId, LeaderId, Box<Self>),
     /// These leaders may keep preempting each other.
-    Rivals(LeaderId, LeaderId),
+    CompetingLeaders(LeaderId, LeaderId),
     /// A bug or the option `lower_p2b: exit` has turned off a rule that progress needs.
-    RuleOff,
+    LivenessRuleDisabled,
 }
 
 impl NewCommandBlocker {
@@ -68,36 +69,38 @@ impl NewCommandBlocker {
         let held_back = iproduct!(&unblocked, &blocked)
             .filter(|(leader, (rival, _))| futures.world.can_reach(leader.id, rival.id))
             .max_by_key(|(_, (rival, _))| rival.is_active_or_campaigning())
-            .map(|(leader, (rival, why))| Self::HeldBack(leader.id, rival.id, why.clone().into()));
+            .map(|(leader, (rival, why))| {
+                Self::DefersToBlockedLeader(leader.id, rival.id, why.clone().into())
+            });
         let rivals = iproduct!(&unblocked, futures.running_leaders())
             .find(|(leader, rival)| {
                 futures.can_be_preempted_by(leader, rival) && !futures.defers_to(rival, leader.id)
             })
-            .map(|(leader, rival)| Self::Rivals(leader.id, rival.id));
+            .map(|(leader, rival)| Self::CompetingLeaders(leader.id, rival.id));
         let has_stable_leader = || unblocked.iter().any(|leader| futures.stays_in_charge(leader));
         let risk = held_back.or(rivals).filter(|_| !has_stable_leader());
-        risk.or(is_liveness_rule_disabled(futures.world).then_some(Self::RuleOff))
+        risk.or(is_liveness_rule_disabled(futures.world).then_some(Self::LivenessRuleDisabled))
             .or((loss > 0).then_some(Self::Loss(loss)))
     }
 
     /// Returns `true` if only bad luck with the order or the loss of messages would cause a stall.
     pub const fn is_matter_of_luck(&self) -> bool {
-        matches!(self, Self::Rivals(..) | Self::RuleOff | Self::Loss(..100))
+        matches!(self, Self::CompetingLeaders(..) | Self::LivenessRuleDisabled | Self::Loss(..100))
     }
 
     /// Returns the slot at which the log has stopped, although later slots may still be decided.
     pub fn stalled_slot(&self) -> Option<Slot> {
         match self {
-            Self::Abandoned(_, slot) | Self::VoteRefused(_, slot) => Some(*slot),
-            Self::HeldBack(.., cause) => cause.stalled_slot(),
+            Self::CommanderExited(_, slot) | Self::VoteRefused(_, slot) => Some(*slot),
+            Self::DefersToBlockedLeader(.., cause) => cause.stalled_slot(),
             Self::Loss(_)
             | Self::NoLeader
             | Self::NoQuorum(..)
             | Self::NoReplica(_)
             | Self::ReplicaBehind(_)
             | Self::NoClient(_)
-            | Self::Rivals(..)
-            | Self::RuleOff => None,
+            | Self::CompetingLeaders(..)
+            | Self::LivenessRuleDisabled => None,
         }
     }
 
@@ -109,11 +112,11 @@ impl NewCommandBlocker {
             Self::NoQuorum(_, Phase::One, _) => 2,
             Self::NoReplica(_) => 3,
             Self::ReplicaBehind(_) | Self::NoClient(_) => 4,
-            Self::Abandoned(..)
+            Self::CommanderExited(..)
             | Self::VoteRefused(..)
-            | Self::HeldBack(..)
-            | Self::Rivals(..)
-            | Self::RuleOff => 5,
+            | Self::DefersToBlockedLeader(..)
+            | Self::CompetingLeaders(..)
+            | Self::LivenessRuleDisabled => 5,
         }
     }
 }
@@ -195,7 +198,7 @@ fn check_proposal(
         && !leader.commanders.contains_key(&pvalue)
         && !futures.has_adopted_or_preempted_in_flight(leader)
     {
-        return Err(NewCommandBlocker::Abandoned(leader.id, slot));
+        return Err(NewCommandBlocker::CommanderExited(leader.id, slot));
     }
     if !context.options.has_bug(Bug::KeepFirstAccepted) {
         return Ok(());

@@ -53,7 +53,7 @@ impl Progress {
         let is_duel = elections > state.world.leaders().len();
         match (NewCommandBlocker::find(&futures), futures.first_open_slot()) {
             (None, _) => Self::CanDecide,
-            (Some(NewCommandBlocker::Rivals(..)), Some(slot)) if is_duel => {
+            (Some(NewCommandBlocker::CompetingLeaders(..)), Some(slot)) if is_duel => {
                 Self::Duel(elections, slot)
             }
             (Some(blocker), _) if futures.may_decide_new_command() => Self::AtRisk(blocker),

@@ -7,7 +7,7 @@ use itertools::{Itertools, chain};
 
 use crate::engine::protocol::{
     AcceptorId, Ballot, Bug, Configuration, Leader, LeaderId, Message, OnPreempted, PValue, Phase,
-    ProcessId, Quorum, Slot,
+    ProcessId, QuorumTally, Slot,
 };
 use crate::engine::sim::{Clock, Envelope, History, State, World};
 
@@ -218,7 +218,7 @@ impl<'a> PossibleFutures<'a> {
     fn may_reach_quorum(
         &self,
         leader: &Leader,
-        quorum: Quorum,
+        quorum: QuorumTally,
         ballot: Ballot,
         slot: Option<Slot>,
     ) -> bool {
@@ -229,7 +229,7 @@ impl<'a> PossibleFutures<'a> {
         let silent = quorum.waitfor().filter(|acceptor| {
             !senders.contains(&acceptor.into()) && !self.world.can_reach(leader.id, acceptor)
         });
-        quorum.waiting_for(silent).is_reached()
+        quorum.with_replies_from_all_except(silent).is_reached()
     }
 
     /// Returns `true` if `leader` may be active at some time, with a quorum for phase 2.

@@ -105,7 +105,7 @@ impl Clock {
 
     fn record_settings_changed_since(&mut self, earlier: &TimingSettings) {
         for change in self.settings.changes_since(earlier) {
-            let mark = TimeAxisMark::Setting(change);
+            let mark = TimeAxisMark::TimingChange(change);
             self.metrics.record_mark(self.now, mark);
         }
     }
@@ -237,7 +237,7 @@ impl Clock {
         }
         let is_ready = |process| world.is_up(process) && !self.retransmissions.is_waiting(process);
         let client = clients_in_turn_order(world).find(|&client| is_ready(client.into()))?;
-        Some(Action::Submit(client, world.next_op()))
+        Some(Action::Submit(client, world.next_default_op()))
     }
 
     /// Returns the time at which a step requested for `time` takes place: rounded down to whole
@@ -294,11 +294,11 @@ impl Clock {
             ActionClass::Retransmission(process) => {
                 self.retransmissions.observe_retry(process, self.now, world);
             }
-            ActionClass::NewExchange(_)
+            ActionClass::ProcessInitiative(_)
             | ActionClass::LinkCut
             | ActionClass::Slowdown(_)
             | ActionClass::NetworkRepair
-            | ActionClass::Bookkeeping => {}
+            | ActionClass::OptionChangeOrWait => {}
         }
     }
 
@@ -370,7 +370,7 @@ fn is_disk_write(event: &Event) -> bool {
 /// };
 /// let mut simulation = Simulation::new(State::new(&Setup::default())?, settings)?;
 /// let end = Duration::from_millis(3_100);
-/// simulation.run_before(end)?;
+/// simulation.run_until_just_before(end)?;
 /// // A command takes six message delays of 100 ms.
 /// assert_eq!(simulation.clock().measure(Duration::ZERO..end).commands, 5);
 /// # Ok::<(), Box<dyn std::error::Error>>(())

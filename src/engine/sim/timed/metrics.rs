@@ -36,9 +36,9 @@ pub enum TimeAxisMark {
     /// The network was healed.
     NetworkRepair,
     /// A timing setting took this value.
-    Setting(TimingSetting),
+    TimingChange(TimingSetting),
     /// An option of the protocol changed.
-    Option(OptionChange),
+    ProtocolOptionChange(OptionChange),
 }
 
 /// The quantity that a plot shows over time.
@@ -353,7 +353,7 @@ impl Metrics {
 
 fn mark_for(action: &Action) -> Option<TimeAxisMark> {
     if let Action::SetOption(change) = *action {
-        return Some(TimeAxisMark::Option(change));
+        return Some(TimeAxisMark::ProtocolOptionChange(change));
     }
     match action.class() {
         ActionClass::Crash(machine) => Some(TimeAxisMark::Crash(machine)),
@@ -361,13 +361,13 @@ fn mark_for(action: &Action) -> Option<TimeAxisMark> {
         ActionClass::LinkCut => Some(TimeAxisMark::LinkCut),
         ActionClass::Slowdown(machine) => Some(TimeAxisMark::Slowdown(machine)),
         ActionClass::NetworkRepair => Some(TimeAxisMark::NetworkRepair),
-        ActionClass::NewExchange(_)
+        ActionClass::ProcessInitiative(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_)
         | ActionClass::Delivery(_)
         | ActionClass::Loss(_)
         | ActionClass::Duplication(_)
-        | ActionClass::Bookkeeping => None,
+        | ActionClass::OptionChangeOrWait => None,
     }
 }
 

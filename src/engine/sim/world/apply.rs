@@ -57,7 +57,7 @@ impl World {
             && next.client == client
             && next.op == *op
         {
-            self.requests_issued += 1;
+            self.next_workload_index += 1;
         }
         let command = self.add_command(Command { client: Some(client), op: op.clone() });
         self.send_request(client, command)
@@ -92,14 +92,14 @@ impl World {
 
     fn start_election(&mut self, leader: LeaderId) -> ApplyResult {
         self.require_up(leader.into())?;
-        Ok(self.run_for_office(leader))
+        Ok(self.start_next_election(leader))
     }
 
     /// Starts an election. The call goes through `interceptors`, the module that injects bugs,
     /// because the bug `NoTiebreak` changes the ballot.
-    pub(super) fn run_for_office(&mut self, leader: LeaderId) -> Vec<Event> {
+    pub(super) fn start_next_election(&mut self, leader: LeaderId) -> Vec<Event> {
         let output = self.leaders[usize::from(leader)]
-            .run(|leader, output| interceptors::run_for_office(leader, &self.context, output));
+            .run(|leader, output| interceptors::start_next_election(leader, &self.context, output));
         self.send(leader.into(), output)
     }
 
@@ -112,7 +112,7 @@ impl World {
 
     fn start_election_on_timeout(&mut self, leader: LeaderId) -> ApplyResult {
         self.require_monitoring_rival(leader)?;
-        Ok(self.run_for_office(leader))
+        Ok(self.start_next_election(leader))
     }
 
     pub(super) fn require_monitoring_rival(&self, leader: LeaderId) -> Result<(), NotEnabled> {
@@ -142,7 +142,7 @@ impl World {
         if !self.is_up(envelope.to) {
             return Err(NotEnabled::ReceiverDown(envelope.to));
         }
-        if !self.are_connected(envelope.from, envelope.to) {
+        if !self.is_link_intact(envelope.from, envelope.to) {
             return Err(NotEnabled::Partitioned { from: envelope.from, to: envelope.to });
         }
         Ok(())
@@ -195,7 +195,7 @@ impl World {
         self.erase_volatile_state(machine, true);
         Ok(match machine.processes().last() {
             Some(ProcessId::Leader(leader)) if self.context.options.start == LeaderStart::Run => {
-                self.run_for_office(leader)
+                self.start_next_election(leader)
             }
             _ => Vec::new(),
         })
@@ -359,7 +359,7 @@ impl World {
         self.require_up(picked.leader.into())?;
         let leader = self.leader_state(picked.leader);
         // This differs from `picked` only with the bug `NoTiebreak`.
-        let ballot = self.context.effective_ballot(picked);
+        let ballot = self.context.ballot_subject_to_bugs(picked);
         // Invariant D7: a leader's ballots increase.
         if leader.has_scouted && ballot <= leader.ballot_num {
             let current = leader.ballot_num;
@@ -377,7 +377,7 @@ impl World {
         self.require_up(proposal.leader.into())?;
         let is_reconfiguration =
             matches!(proposal.command, CommandArgument::New(Op::Reconfigure(_)));
-        if is_reconfiguration || self.context.has_reconfiguration() {
+        if is_reconfiguration || self.context.has_reconfiguration_request() {
             return Err(NotEnabled::ProposalNeedsReplica);
         }
         self.require_slot_in_range(proposal.slot)?;
@@ -434,12 +434,17 @@ impl World {
     /// Returns `true` if correct Paxos would not have produced `events` and `after` from this world
     /// and `action`. A bug that is enabled but has no effect is not a deviation. A disk wipe is
     /// outside Paxos's fault model, so it is compared with a plain restart.
-    pub(crate) fn step_deviates(&self, action: &Action, events: &[Event], after: &Self) -> bool {
+    pub(crate) fn step_deviates_from_correct_paxos(
+        &self,
+        action: &Action,
+        events: &[Event],
+        after: &Self,
+    ) -> bool {
         if self.context.is_correct_paxos() && action.substitute_if_outside_fault_model().is_none() {
             return false;
         }
         let mut correct_world = self.with_correct_paxos_options();
-        let Ok(correct_events) = correct_world.apply(&action.to_tolerated()) else {
+        let Ok(correct_events) = correct_world.apply(&action.with_wipe_as_restart()) else {
             return false;
         };
         correct_events != events || !correct_world.processes().eq(after.processes())
@@ -451,7 +456,7 @@ impl World {
         let mut world = self.clone();
         let context = Arc::make_mut(&mut world.context);
         context.options.bugs.clear();
-        context.options.stable.extend(StableField::REQUIRED);
+        context.options.stable.extend(StableField::MUST_SURVIVE_CRASH);
         // The quorums don't intersect, so fall back to majorities.
         if !context.is_correct_paxos() {
             (context.options.phase1_quorum, context.options.phase2_quorum) = (None, None);

@@ -17,8 +17,8 @@ use super::setup::{ClientRequest, Setup, SetupError, check_cluster, check_option
 use super::{Machine, Network, Partition, Process, ProcessRef};
 use crate::engine::protocol::{
     Acceptor, AcceptorId, Ballot, Client, ClientId, Cluster, Command, CommandId, CommandName,
-    Configuration, Leader, LeaderId, LeaderStart, Op, Phase, ProcessId, ProtocolContext, Quorum,
-    Replica, ReplicaId, Slot,
+    Configuration, Leader, LeaderId, LeaderStart, Op, Phase, ProcessId, ProtocolContext,
+    QuorumTally, Replica, ReplicaId, Slot,
 };
 
 /// The state of every process and of the network. Cloning is cheap.
@@ -38,7 +38,7 @@ pub struct World {
     /// The requests that the model checker and random runs may submit, in this order.
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
-    pub(crate) requests_issued: usize,
+    pub(crate) next_workload_index: usize,
     /// A new configuration must start after this slot, which may have a proposal even if it lies
     /// beyond the window: [`Action::Propose`](super::Action::Propose) ignores the window, and the
     /// window can shrink.
@@ -67,7 +67,7 @@ impl World {
             partition: None,
             slow_machines: BTreeSet::new(),
             workload: Arc::new(setup.workload.clone()),
-            requests_issued: 0,
+            next_workload_index: 0,
             last_slot_barred_to_new_configurations: None,
         };
         for request in &setup.workload {
@@ -76,7 +76,7 @@ impl World {
         }
         if setup.options.start == LeaderStart::Run {
             for id in cluster.leaders() {
-                world.run_for_office(id);
+                world.start_next_election(id);
             }
         }
         Ok(world)
@@ -108,9 +108,9 @@ impl World {
     }
 
     /// Returns a default operation for the next command: `put k1 v1`, `put k1 v2` and so on.
-    pub(crate) fn next_op(&self) -> Op {
+    pub(crate) fn next_default_op(&self) -> Op {
         let number = self.context.commands.len() + 1;
-        Op::writing(format!("v{number}"))
+        Op::put_to_default_key(format!("v{number}"))
     }
 
     /// Returns the command that has exactly this name, or an error that lists the names.
@@ -194,7 +194,7 @@ impl World {
 
     /// Returns the first request of the workload that has not been submitted.
     pub fn next_workload_request(&self) -> Option<&ClientRequest> {
-        self.workload.get(self.requests_issued)
+        self.workload.get(self.next_workload_index)
     }
 
     /// Returns the state of `process`, if it exists.
@@ -223,7 +223,7 @@ impl World {
     }
 
     /// Returns `true` unless a partition cuts the link from `from` to `to`.
-    pub fn are_connected(&self, from: ProcessId, to: ProcessId) -> bool {
+    pub fn is_link_intact(&self, from: ProcessId, to: ProcessId) -> bool {
         match &self.partition {
             Some(partition) => partition.connects(from, to),
             None => true,
@@ -254,7 +254,7 @@ impl World {
 
     /// Returns `true` if a message from `from` can get to `to`: `to` is up, and the link works.
     pub fn can_send(&self, from: ProcessId, to: ProcessId) -> bool {
-        self.is_up(to) && self.are_connected(from, to)
+        self.is_up(to) && self.is_link_intact(from, to)
     }
 
     /// Returns `true` if both processes are up and the link between them works in both directions.
@@ -264,7 +264,7 @@ impl World {
     }
 
     /// Returns `true` if `leader` is up, and a running replica can send it proposals.
-    pub(crate) fn hears_a_replica(&self, leader: LeaderId) -> bool {
+    pub(crate) fn can_get_proposals(&self, leader: LeaderId) -> bool {
         self.cluster()
             .replicas()
             .map(ProcessId::from)
@@ -297,8 +297,8 @@ impl World {
         leader: LeaderId,
         configuration: Configuration,
         phase: Phase,
-    ) -> Quorum {
-        let quorum = self.context().effective_quorum(phase, configuration);
+    ) -> QuorumTally {
+        let quorum = self.context().quorum_subject_to_bugs(phase, configuration);
         quorum.with_replies_where(|acceptor| self.can_reach(leader, acceptor))
     }
 }

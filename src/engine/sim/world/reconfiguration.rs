@@ -9,7 +9,7 @@ use strum::{Display, VariantArray};
 
 use super::{NotEnabled, World};
 use crate::engine::protocol::{
-    AcceptorId, AcceptorSet, Configuration, Op, Phase, Quorum, Replica, Slot,
+    AcceptorId, AcceptorSet, Configuration, Op, Phase, QuorumTally, Replica, Slot,
 };
 use crate::engine::sim::InvalidReconfiguration;
 
@@ -61,7 +61,7 @@ impl World {
     }
 
     /// Returns the quorum that `phase` needs in [`Self::current_configuration`].
-    pub fn current_quorum(&self, phase: Phase) -> Quorum {
+    pub fn current_quorum(&self, phase: Phase) -> QuorumTally {
         self.context().quorum(phase, self.current_configuration())
     }
 
@@ -155,7 +155,7 @@ impl World {
     /// Checks that the window may change, and records how far the old window has let replicas
     /// propose.
     pub(super) fn prepare_window_change(&mut self) -> Result<(), NotEnabled> {
-        if self.context.has_reconfiguration() {
+        if self.context.has_reconfiguration_request() {
             return Err(NotEnabled::WindowIsFixed);
         }
         if !self.context.commands.is_empty() {

@@ -10,7 +10,7 @@ use crate::engine::checker::{Goal, ReachQuestion};
 use crate::engine::protocol::{LeaderId, ProcessId};
 use crate::engine::sim::{Action, Envelope, Machine, World};
 use crate::engine::syntax::Lesson;
-use crate::engine::timeline::{NoRivalCommands, NodeId};
+use crate::engine::timeline::{NodeId, RivalCommandsError};
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::help::HelpPage;
 use crate::tui::app::panel::PanelTab;
@@ -251,7 +251,7 @@ pub(crate) enum ImpossibleChange {
     #[error("End the duel first: press <kbd>D</kbd>.")]
     DuelIsOn,
     #[error("Can't set up rival commands: {0}.")]
-    NoRivalCommands(#[from] NoRivalCommands),
+    NoRivalCommands(#[from] RivalCommandsError),
 }
 
 impl PartialEq for TargetedCommand {

@@ -75,7 +75,7 @@ impl Key {
     pub const SPACE: Self = Self::Char(' ');
 
     /// Translates a `word` from a shell or Vim into our key: `exit` becomes `q`, for example.
-    pub fn for_habitual_word(word: &str) -> Option<Self> {
+    pub fn for_shell_or_vim_word(word: &str) -> Option<Self> {
         match word.to_lowercase().as_str() {
             "help" | "h" | "?" => Some(Self::Char('?')),
             "quit" | "exit" | "q" | "q!" | "wq" => Some(Self::Char('q')),

@@ -47,7 +47,7 @@ pub static BINDINGS: LazyLock<Vec<KeyBinding>> = LazyLock::new(|| {
 
 /// Returns the rows of the help: the keys as text, and the binding that describes them. The text is
 /// `+ =` for two keys that share a description, and `f w` for a key inside the fault menu.
-pub fn described_keys() -> impl Iterator<Item = (String, &'static KeyBinding)> {
+pub fn key_help_rows() -> impl Iterator<Item = (String, &'static KeyBinding)> {
     BINDINGS.chunk_by(|_, next| next.help.is_empty()).map(|rows| {
         let keys = match (rows, rows[0].scope) {
             (_, KeyScope::FaultMenu) => {

@@ -16,6 +16,6 @@ pub use command::{AppCommand, ClickTarget, DescribedGoal, Menu, Move, TargetedCo
 pub(super) use error::InputError;
 pub use key::{Key, KeyGroup, KeyScope, ParseKeyError};
 pub(super) use keymap::replace_keys;
-pub use keymap::{BINDINGS, InputDevice, KeyAvailability, KeyBinding, KeyHint, described_keys};
+pub use keymap::{BINDINGS, InputDevice, KeyAvailability, KeyBinding, KeyHint, key_help_rows};
 pub use option_values::OptionsMenuValues;
 pub(super) use typos::{TypoGuard, check_key_scope, explain_unbound_key};

@@ -299,7 +299,7 @@ pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, ImpossibleChange> 
     }
     let configuration = world.current_configuration();
     let mut contenders = world.cluster().leaders().filter(|&id| {
-        world.hears_a_replica(id) && world.can_reach_quorum_of(id, configuration, Phase::One)
+        world.can_get_proposals(id) && world.can_reach_quorum_of(id, configuration, Phase::One)
     });
     let (first, second) = contenders.next_tuple().ok_or(ImpossibleChange::CannotStartDuel)?;
     let mut actions = actions_to_set_on_preempted(world, OnPreempted::Rescout);

@@ -17,7 +17,7 @@ pub(crate) fn lesson_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     let frame = guide.frame();
     let mut hints = match &frame.kind {
         FrameKind::Task(_) => return task_hints(guide, scene_input),
-        FrameKind::Result => return result_hints(guide, scene_input),
+        FrameKind::StudentResult => return result_hints(guide, scene_input),
         FrameKind::Question(choices) => question_hints(guide.choice_state(), choices.len()),
         FrameKind::Answer(choices) => {
             vec![
@@ -53,8 +53,8 @@ fn step_hint(guide: &Guide, scene_input: &SceneInput<'_>) -> KeyHint {
     };
     let frame = guide.frame();
     let is_one_step = next.run.step_number() == frame.run.step_number() + 1;
-    match (&frame.next_label, scene_input.next_action) {
-        _ if next.is_result() => step("your result"),
+    match (&frame.advance_key_label, scene_input.next_action) {
+        _ if next.shows_student_result() => step("your result"),
         (Some(label), _) => step(label),
         (None, Some(Action::Deliver(_))) if is_one_step => step("deliver"),
         (None, _) => step("next"),

@@ -165,7 +165,7 @@ impl CommandLine {
         // Users may copy `:elect L1` from the documentation, where `:` is the key for this prompt.
         let statements = line.split(';').map(|statement| statement.trim_start_matches([':', ' ']));
         let line = &statements.filter(|statement| !statement.is_empty()).join("; ");
-        if let Some(command) = Key::for_habitual_word(line).and_then(AppCommand::from_key) {
+        if let Some(command) = Key::for_shell_or_vim_word(line).and_then(AppCommand::from_key) {
             return Ok(command);
         }
         let (verb, argument) = line.split_once(' ').unwrap_or((line, ""));

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::engine::narration::HideableConcept;
 use crate::engine::sim::next_client_request;
-use crate::engine::syntax::reach_example;
+use crate::engine::syntax::example_reach_query;
 use crate::tui::app::availability::{check_available, current_options};
 use crate::tui::app::help::HelpPage;
 use crate::tui::app::input::{DescribedGoal, InputDevice, InputError, Menu};
@@ -47,7 +47,7 @@ pub(crate) fn overlay_for(
             Overlay::Options(Box::new(OptionsMenu::new(values)))
         }
         Menu::Pseudocode => pseudocode_line_picker(session()?.run()).into(),
-        Menu::Target(targeted_command) => Overlay::Prompt(Box::new(TargetPrompt::new(
+        Menu::Target(targeted_command) => Overlay::TargetPrompt(Box::new(TargetPrompt::new(
             targeted_command,
             &session()?.scene_input(),
         ))),
@@ -57,7 +57,7 @@ pub(crate) fn overlay_for(
             prompt_for(LinePurpose::Submit(request.ok_or(InputError::NoClientIsUp)?))?
         }
         Menu::Reach => {
-            let example = reach_example(session()?.run().world().cluster());
+            let example = example_reach_query(session()?.run().world().cluster());
             prompt_for(LinePurpose::Reach(example))?
         }
         Menu::Caption => {
@@ -86,7 +86,7 @@ fn command_line(
 fn bug_overlay(session: &Session) -> Result<Overlay, InputError> {
     let SceneInput { run, view, .. } = session.scene_input();
     // This task hides which bug is on, and the list would reveal it.
-    if session.has_open_task() && !view.shows_concept(HideableConcept::Rules) {
+    if session.has_open_task() && !view.shows_concept(HideableConcept::RuleChanges) {
         return Err(InputError::RulesAreFixedInTask);
     }
     Ok(bug_picker(&run.world().context().options).into())

@@ -36,7 +36,7 @@ pub enum Overlay {
     /// The fault menu.
     FaultMenu(FaultMenu),
     /// A prompt for the node or message to act on.
-    Prompt(Box<TargetPrompt>),
+    TargetPrompt(Box<TargetPrompt>),
     /// A list to pick from.
     Picker(Picker),
     /// The command line for entering actions.
@@ -113,7 +113,7 @@ impl Overlay {
             (Self::Search(_), _) => Err(InputError::OverlayIsOpen),
             (Self::Help(help), _) => help.handle_key(key),
             (Self::FaultMenu(menu), _) => menu.handle_key(key),
-            (Self::Prompt(prompt), _) => prompt.handle_key(key),
+            (Self::TargetPrompt(prompt), _) => prompt.handle_key(key),
             (Self::Picker(picker), _) => picker.handle_key(key),
             (Self::CommandLine(line), _) => line.handle_key(key),
             (Self::Options(menu), _) => menu.handle_key(key),
@@ -122,10 +122,12 @@ impl Overlay {
 
     fn handle_click(&mut self, target: &ClickTarget) -> Result<Option<AppCommand>, InputError> {
         match (self, target) {
-            (Self::Prompt(prompt), ClickTarget::Node(process)) => {
+            (Self::TargetPrompt(prompt), ClickTarget::Node(process)) => {
                 prompt.pick_node((*process).into())
             }
-            (Self::Prompt(prompt), ClickTarget::Message(envelope)) => prompt.pick_message(envelope),
+            (Self::TargetPrompt(prompt), ClickTarget::Message(envelope)) => {
+                prompt.pick_message(envelope)
+            }
             (Self::Picker(picker), ClickTarget::Row(row)) => Ok(picker.activate_row(*row)),
             (Self::Options(menu), ClickTarget::Row(row)) => {
                 menu.select_row(*row);
@@ -174,7 +176,7 @@ impl Overlay {
                 hints.extend_from_slice(picker.shortcuts());
                 (hints, "close")
             }
-            Self::Prompt(prompt) => (prompt.key_hints(device), "cancel"),
+            Self::TargetPrompt(prompt) => (prompt.key_hints(device), "cancel"),
             Self::CommandLine(line) => (line.key_hints(), "cancel"),
             Self::Options(_) => {
                 let change = KeyHint::labeled(Move::Forward, "change").with_keys("←→");
@@ -197,7 +199,7 @@ impl Overlay {
             // A tap runs a row at once, so there is no selected row to explain.
             Self::FaultMenu(_) if device == InputDevice::Touch => Vec::new(),
             Self::FaultMenu(menu) => menu.explain_selected_row(),
-            Self::Prompt(prompt) => {
+            Self::TargetPrompt(prompt) => {
                 let has_shared_label = scene.is_some_and(|scene| scene.picture.has_shared_label());
                 prompt.question_and_preview(device, has_shared_label)
             }

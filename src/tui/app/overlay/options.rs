@@ -351,7 +351,7 @@ fn protocol_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
             *window = window.saturating_add_signed(direction.sign().into()).max(1);
         },
     );
-    let variants = ProtocolOption::selectable().filter_map(|option| {
+    let variants = ProtocolOption::selectable_during_run().filter_map(|option| {
         let current = option.value_in(protocol)?;
         let adjust = move |draft: &mut OptionsMenuValues, direction| {
             let values: Vec<_> = option.values().collect();
@@ -426,7 +426,7 @@ fn describe_quorums(cluster: Cluster, protocol: &ProtocolOptions) -> String {
         [Phase::One, Phase::Two].map(|phase| context.quorum(phase, Configuration::Initial));
     let [phase1, phase2] = quorums.map(|quorum| quorum.size());
     let acceptors = usize::from(cluster.acceptors);
-    if !quorums.iter().all(|quorum| quorum.is_majority()) {
+    if !quorums.iter().all(|quorum| quorum.needs_bare_majority()) {
         let overlap = if context.quorums_intersect() {
             "They always overlap, which is all that safety needs."
         } else {

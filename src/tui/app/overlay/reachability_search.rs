@@ -110,7 +110,8 @@ impl ReachabilitySearch {
             return String::new();
         };
         let options = &self.run.world().context().options;
-        let quorums = if options.has_any_bug() { ", quorums and bugs" } else { " and quorums" };
+        let quorums =
+            if options.has_bug_or_unsafe_storage() { ", quorums and bugs" } else { " and quorums" };
         let mut note =
             format!(" This is from a fresh start, with this cluster's acceptors{quorums}.");
         let has_whole_number_ballots = reach_question.numbering.is_some();
@@ -130,7 +131,7 @@ impl ReachabilitySearch {
     fn verdict_writer(&self) -> VerdictWriter<'_> {
         VerdictWriter {
             goal: &self.described_goal.goal,
-            clause: &self.described_goal.text,
+            goal_clause: &self.described_goal.text,
             start: self.run.state(),
             question: self.described_goal.reach_question.as_deref(),
         }
@@ -199,7 +200,7 @@ pub(crate) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<Describe
         })
         .collect();
     // With a hidden bug, the student would get a "Yes" for what looks like correct Paxos.
-    if !view.hides_bug(world.context()) {
+    if !view.hides_enabled_bug(world.context()) {
         goals.push(DescribedGoal {
             text: "two commands are chosen or decided for one slot".to_owned(),
             goal: Goal::AgreementViolated,

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use crate::engine::narration::{
-    ViewOptions, describe_action, join_with_and, preview_action_narration,
+    ViewOptions, describe_upcoming_action, join_with_and, preview_action_narration,
 };
 use crate::engine::sim::{Action, Envelope, Machine, State};
 use crate::tui::app::cycle::CycleDirection;
@@ -266,7 +266,7 @@ impl TargetPrompt {
     fn describe_selected_command(&self) -> String {
         let describe = |action: &Action| match action {
             Action::Crash(_) => preview_action_narration(&self.view, &self.state, action),
-            _ => describe_action(&self.view, &self.state.world, action),
+            _ => describe_upcoming_action(&self.view, &self.state.world, action),
         };
         match self.selected_command() {
             Ok(AppCommand::Apply(actions)) => actions.iter().map(describe).collect(),

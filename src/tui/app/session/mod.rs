@@ -161,7 +161,7 @@ impl Session {
         let next = library.lesson_after(lesson).cloned();
         let mut frames = lesson_frames(lesson)?;
         if lesson.exercises().next().is_some() {
-            frames.extend(frames.last().map(LessonFrame::result_after));
+            frames.extend(frames.last().map(LessonFrame::new_student_result));
         }
         let mut guide =
             Guide::new(frames, next.map_or(AfterLastFrame::Stay, AfterLastFrame::OpenNextLesson));
@@ -285,8 +285,11 @@ impl Session {
             }
             Mode::Guided(guide) => {
                 let frame = guide.frame();
-                let title =
-                    if frame.is_result() { "Your result" } else { &frame.page_spec().title };
+                let title = if frame.shows_student_result() {
+                    "Your result"
+                } else {
+                    &frame.page_spec().title
+                };
                 Heading {
                     title: title.to_owned(),
                     lesson: frame.lesson.title.to_string(),
@@ -504,7 +507,7 @@ pub(super) fn load_scenario<'a>(
 ) -> Result<(&'a str, RunTree, Option<FileError>), FileError> {
     let locate = |error: FieldError| error.to_file_error(file, text);
     let (mut run, error) = run_from_scenario_until_error(scenario).map_err(locate)?;
-    if !scenario.timetable.is_empty() && scenario.at.is_none() {
+    if !scenario.timetable.is_empty() && scenario.saved_position.is_none() {
         run.jump_to_end();
     }
     let title = match scenario.title.as_str() {

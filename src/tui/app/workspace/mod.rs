@@ -68,12 +68,12 @@ impl Workspace {
     }
 
     /// Returns the files to which the open sessions are saved.
-    pub fn open_save_files(&self) -> impl Iterator<Item = &SaveFileKey> {
+    pub fn files_of_open_sessions(&self) -> impl Iterator<Item = &SaveFileKey> {
         self.sessions.iter().filter_map(Session::file)
     }
 
     /// Returns the file of the open lesson, unless that lesson is built in.
-    pub fn open_lesson_file(&self) -> Option<&String> {
+    pub fn file_of_open_custom_lesson(&self) -> Option<&String> {
         let lesson = &self.sessions.first()?.frame()?.lesson;
         let is_custom = self.library.custom_lessons().contains(lesson);
         is_custom.then_some(&lesson.file)
@@ -120,7 +120,7 @@ impl Workspace {
         if original.is_some_and(FreePlay::is_generated) {
             self.autosaver.mark_unsaved();
         }
-        let has_steps = replay.run().step_count() > 0;
+        let has_steps = replay.run().step_count_in_all_branches() > 0;
         self.replace(replay);
         if has_steps {
             self.autosaver.mark_unsaved();
@@ -185,7 +185,7 @@ impl Workspace {
         // A version that doesn't run must not replace the one in the library.
         Session::lesson(&Arc::new(lesson.clone()))?;
         self.save_if_changed();
-        let lesson = self.library.add_custom_lesson(lesson);
+        let lesson = self.library.add_or_replace_lesson_by_id(lesson);
         Session::lesson_with_progress(&lesson, &self.library, self.library.lesson_progress(&lesson))
     }
 
@@ -211,7 +211,7 @@ impl Workspace {
         // A version that doesn't run must not replace the one in the library.
         Session::lesson(&Arc::new(lesson.clone()))?;
         let open_progress = old.progress();
-        let lesson = self.library.add_lesson_file(lesson);
+        let lesson = self.library.add_or_replace_lesson_by_file(lesson);
         // The author may have changed the lesson's id. Keep any progress saved under the new id.
         let progress = match self.library.lesson_progress(&lesson) {
             Some(saved) if saved.lesson != open_progress.lesson => saved.clone(),
@@ -225,8 +225,8 @@ impl Workspace {
 
     /// Records `data`, which another Paxoscope window has saved. If `data` is progress in the open
     /// lesson, it replaces this window's progress, so the caller must have merged the two.
-    pub(super) fn adopt_save(&mut self, data: &SaveData) {
-        self.library.record_save(data);
+    pub(super) fn receive_other_windows_data(&mut self, data: &SaveData) {
+        self.library.update_from_saved_data(data);
         let is_on_screen = self.sessions.len() == 1;
         if let (SaveData::LessonProgress(progress), Some(session)) =
             (data, self.sessions.first_mut())
@@ -250,7 +250,7 @@ impl Workspace {
             && let Some(mut data) = self.autosaver.take_changes(session)
         {
             data.set_time(self.unix_time);
-            self.library.record_save(&data);
+            self.library.update_from_saved_data(&data);
             self.effects.push(Effect::Save(Box::new(data)));
         }
     }
@@ -259,7 +259,8 @@ impl Workspace {
     /// delay the next key press.
     pub(super) fn save_unless_run_is_long(&mut self) {
         let is_long = |session: &Session| {
-            session.guide().is_none() && session.run().step_count() > SaveData::MAX_IMMEDIATE_STEPS
+            session.guide().is_none()
+                && session.run().step_count_in_all_branches() > SaveData::MAX_STEPS_TO_SAVE_AT_ONCE
         };
         if !self.session().is_ok_and(is_long) {
             self.save_if_changed();

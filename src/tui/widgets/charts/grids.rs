@@ -123,7 +123,7 @@ pub(super) fn log_cell_span(history: &RunHistory<'_>, cell: LogCell) -> Span<'st
     match cell {
         LogCell::Empty => Span::styled("·", DIM),
         LogCell::Proposed(command) => Span::raw(format!("{}?", name(command))),
-        LogCell::Decided(command) | LogCell::Repeated(command) => {
+        LogCell::Decided(command) | LogCell::ToPerformAgain(command) => {
             Span::styled(format!("({})", name(command)), BOLD)
         }
         LogCell::Performed(command) => {
@@ -138,7 +138,7 @@ fn first_unperformed_cell_legend(
     grid: &LogGrid,
 ) -> Option<Line<'static>> {
     grid.rows.iter().flatten().find_map(|cell| {
-        let meaning = cell.meaning()?;
+        let meaning = cell.legend_text()?;
         let text = log_cell_span(history, *cell);
         Some(Line::styled(format!("{text} = {meaning}"), DIM))
     })
@@ -194,7 +194,7 @@ impl VoteGrid {
     const fn footer(&self) -> Option<&'static str> {
         if self.rows.is_empty() {
             Some("no votes yet")
-        } else if self.says_not_chosen {
+        } else if self.shows_not_chosen_caption {
             Some("not chosen")
         } else {
             None
@@ -269,7 +269,7 @@ fn vote_row(row: &PValueVoteRow, label_width: u16, cell_width: u16) -> Line<'sta
     } else {
         theme::command_colors(row.pvalue.command).as_text()
     };
-    for (has_promised_higher, has_accepted) in row.ruled_out_by.iter().zip(&row.accepted_by) {
+    for (has_promised_higher, has_accepted) in row.promised_higher_by.iter().zip(&row.accepted_by) {
         line.extend(if *has_accepted {
             centered_cell("✓", cell_width, vote_style)
         } else if *has_promised_higher {

@@ -167,7 +167,7 @@ impl<'a> SlotStrip<'a> {
                 (Span::styled(format!("-{command}-"), DIM), Some("skipped"))
             }
             LogCell::Empty if is_gap(replica, slot) => (Span::raw(""), None),
-            _ => (log_cell_span(self.history, cell), cell.meaning()),
+            _ => (log_cell_span(self.history, cell), cell.legend_text()),
         }
     }
 
@@ -187,7 +187,7 @@ impl<'a> SlotStrip<'a> {
         let slots = self.grid.slots.iter().filter(|slot| **slot <= last);
         let mut line = self.row("", slots.map(name));
         if !replica.requests.is_empty() {
-            let view = self.history.view.marking_commands();
+            let view = self.history.view.with_colored_command_names();
             let names =
                 comma_separated(replica.requests.iter().map(|&command| view.command_name(command)));
             let wordings = [format!("requests: [{names}]"), format!("{names} queued")];
@@ -249,7 +249,7 @@ fn last_slot_to_show(history: &RunHistory<'_>, spec: SlotStripSpec) -> Slot {
         .replicas()
         .iter()
         .flat_map(|node| marked_slots(&node.state))
-        .chain(history.run.history().last_slot())
+        .chain(history.run.history().last_used_slot())
         .max()
         .unwrap_or_default()
 }

@@ -137,7 +137,9 @@ impl ThroughputPlot<'_> {
                 TimeAxisMark::LinkCut => ("║", FAULT, axis),
                 TimeAxisMark::Slowdown(_) => ("~", FAULT, axis),
                 TimeAxisMark::Restart(_) | TimeAxisMark::NetworkRepair => ("+", HEALTHY, axis),
-                TimeAxisMark::Setting(_) | TimeAxisMark::Option(_) => ("┴", PLAIN, axis),
+                TimeAxisMark::TimingChange(_) | TimeAxisMark::ProtocolOptionChange(_) => {
+                    ("┴", PLAIN, axis)
+                }
             };
             let cell = Rect::new(row.x + self.column_of(time, row.width), row.y, 1, 1);
             Span::styled(symbol, Style::reset().patch(style)).render(cell.intersection(row), buf);
@@ -194,10 +196,10 @@ fn describe_mark(mark: TimeAxisMark) -> Option<String> {
         TimeAxisMark::LinkCut => "partition".to_owned(),
         TimeAxisMark::Slowdown(machine) => format!("{machine} is slow"),
         TimeAxisMark::NetworkRepair => "network heals".to_owned(),
-        TimeAxisMark::Option(protocol_change) => {
+        TimeAxisMark::ProtocolOptionChange(protocol_change) => {
             summarize_option_change(protocol_change).to_lowercase()
         }
-        TimeAxisMark::Setting(timing) => describe_timing_setting(timing),
+        TimeAxisMark::TimingChange(timing) => describe_timing_setting(timing),
     })
 }
 

@@ -184,7 +184,7 @@ impl<'a> DotRow<'a> {
             return;
         }
         for MessageLabel { message, .. } in labels {
-            let dot = Span::styled("●", message_style(message.envelope, message.rejects));
+            let dot = Span::styled("●", message_style(message.envelope, message.rejected_ballot));
             self.pieces.push((dot, Some(message.envelope)));
         }
     }

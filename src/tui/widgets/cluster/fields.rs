@@ -43,7 +43,7 @@ impl<'a> StyledField<'a> {
             });
         let is_emphasized = emphasized_field(node, drawn_fields) == Some(field.field);
         let style = if is_emphasized { SELECTED.patch(BOLD) } else { BOLD };
-        let changed = field.last_changed_value().map(|index| (index, style));
+        let changed = field.last_changed_index().map(|index| (index, style));
         Self { field, emphasized_value: vote_for_newly_chosen.or(changed) }
     }
 
@@ -53,7 +53,7 @@ impl<'a> StyledField<'a> {
     /// list starts at that entry. In a narrow box, the name is shortened or left out.
     pub(super) fn lines(self, width: u16, max_rows: u16) -> Vec<Line<'static>> {
         let name = self.field.field.name();
-        if self.field.is_lost {
+        if self.field.is_lost_in_crash {
             let texts = [format!("{name}: lost"), "lost".to_owned()];
             return vec![first_fitting_text(texts, width).into()];
         }
@@ -83,7 +83,7 @@ impl<'a> StyledField<'a> {
 
     /// Returns the value without its name, in one line of `width` columns.
     pub(super) fn value_line(self, width: u16) -> Line<'static> {
-        if self.field.is_lost {
+        if self.field.is_lost_in_crash {
             return Line::styled("lost", DIM);
         }
         if !self.field.is_list {
@@ -101,7 +101,7 @@ impl<'a> StyledField<'a> {
 
     /// Returns a text such as `0.0 → 0.1` if the last step replaced the value.
     fn change_text(self) -> Option<String> {
-        Some(format!("{} → {}", self.field.replaced.as_ref()?, self.single_value()))
+        Some(format!("{} → {}", self.field.previous_value.as_ref()?, self.single_value()))
     }
 
     /// Styles `text`, which stands for the value at `index`.

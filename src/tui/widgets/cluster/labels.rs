@@ -369,9 +369,11 @@ impl MessageLabel<'_> {
             {
                 notation(detail).bundle(message, merged_slots)
             }
-            WithPvalues(detail) => notation(detail).message_listing(message, MAX_LISTED_PVALUES),
+            WithPvalues(detail) => {
+                notation(detail).message_with_max_pvalues(message, MAX_LISTED_PVALUES)
+            }
             WithShortPvalues(detail) => notation(detail).message_with_short_pvalues(message),
-            WithPvalueCount(detail) => notation(detail).message_listing(message, 0),
+            WithPvalueCount(detail) => notation(detail).message_with_max_pvalues(message, 0),
         }
     }
 
@@ -408,7 +410,7 @@ impl MessageLabel<'_> {
     fn note(self) -> Option<String> {
         if self.message.is_just_lost() {
             Some(" lost".to_owned())
-        } else if let Some(ballot) = self.message.rejects {
+        } else if let Some(ballot) = self.message.rejected_ballot {
             Some(format!(" rejects {ballot}"))
         } else if self.message.is_held() {
             Some(" held".to_owned())
@@ -430,7 +432,8 @@ impl MessageLabel<'_> {
             (_, MessageState::JustLost) => FAULT,
             _ if is_rejection => FAULT.patch(BOLD),
             (_, MessageState::JustDelivered) => message_style(envelope, None),
-            (Prominence::Minor, _) | (_, MessageState::LinkCut | MessageState::ReceiverDown) => DIM,
+            (Prominence::PreferablyDot, _)
+            | (_, MessageState::LinkCut | MessageState::ReceiverDown) => DIM,
             (_, MessageState::Deliverable) => PLAIN,
         }
     }

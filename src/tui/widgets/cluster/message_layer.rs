@@ -59,7 +59,7 @@ impl<'a> MessageLayer<'a> {
             let (rearranged, displaced_by_delivery) = place_waiting_around(spot.area);
             let should_waiting_labels_make_way = match spot.label.message.prominence {
                 Prominence::Highlighted => true,
-                Prominence::Featured => spot.column.lane.height > 1,
+                Prominence::ImportantDelivery => spot.column.lane.height > 1,
                 Prominence::DeliveredByUser => rearranged.spots.len() >= layer.spots.len(),
                 _ => false,
             };
@@ -200,7 +200,7 @@ impl MessageLayer<'_> {
         let style = if self.layout.picture.is_sender_down(message) {
             DIM
         } else {
-            message_style(message.envelope, message.rejects)
+            message_style(message.envelope, message.rejected_ballot)
         };
         let wire = Wire { route, kind, style };
         let obstacles = self.obstacles(spot, kind);
@@ -300,11 +300,13 @@ impl<'a> MessageLayer<'a> {
         let unmerged =
             |envelope| MessageView { envelope, merged_slots: Vec::new(), ..*label_owner };
         match (self.layout.picture.motion?, label_owner.newly_merged_message) {
-            (Motion::Arriving { .. }, _) => {
+            (Motion::ArrivingAtReceiver { .. }, _) => {
                 label_owner.is_next.then(|| unmerged(label_owner.envelope))
             }
-            (Motion::Leaving { .. }, Some(envelope)) => Some(unmerged(envelope)),
-            (Motion::Leaving { .. }, None) => label_owner.is_just_sent.then(|| label_owner.clone()),
+            (Motion::LeavingSender { .. }, Some(envelope)) => Some(unmerged(envelope)),
+            (Motion::LeavingSender { .. }, None) => {
+                label_owner.is_just_sent.then(|| label_owner.clone())
+            }
         }
     }
 
@@ -328,8 +330,12 @@ impl<'a> MessageLayer<'a> {
         let resting_point = Position::new(spot.column.wire_x(kind), resting_area.y);
         let resting_index = route.iter().position(|position| *position == resting_point)?;
         let position = match self.layout.picture.motion? {
-            Motion::Leaving { progress } => position_along(&route[..=resting_index], progress)?,
-            Motion::Arriving { progress, .. } => position_along(&route[resting_index..], progress)?,
+            Motion::LeavingSender { progress } => {
+                position_along(&route[..=resting_index], progress)?
+            }
+            Motion::ArrivingAtReceiver { progress, .. } => {
+                position_along(&route[resting_index..], progress)?
+            }
         };
 
         // The moving label is offset from the route by as many columns as the resting label.

@@ -55,7 +55,7 @@ pub(super) use table::{TableBorder, draw_tables, tables_height};
 use super::ClickAreas;
 use super::text::{first_fitting_text, format_seconds, heading_line, highlight_notation};
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, rounded_block};
-use crate::engine::protocol::Quorum;
+use crate::engine::protocol::QuorumTally;
 use crate::engine::sim::{Machine, Notation};
 use crate::engine::wording::truncate;
 use crate::tui::app::ClickTarget;
@@ -180,7 +180,7 @@ fn draw_caption_row(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
     }
 }
 
-fn quorum_label(quorum: Quorum, width: u16) -> Line<'static> {
+fn quorum_label(quorum: QuorumTally, width: u16) -> Line<'static> {
     let (status, style) =
         if quorum.is_reached() { ("quorum", HEALTHY) } else { ("no quorum", FAULT) };
     let (available, members) = (quorum.replies().count(), quorum.members().count());

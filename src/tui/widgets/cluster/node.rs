@@ -124,7 +124,7 @@ impl NodeView {
         let inner = block.inner(Rect::new(0, 0, width, u16::MAX));
         let (lines, _) = self.lines_and_footer(inner, inner.width);
         // Without a tally, the bottom border can take the last status line.
-        let is_status_in_footer = self.tally.is_none() && !self.status.is_empty();
+        let is_status_in_footer = self.tally.is_none() && !self.status_wordings.is_empty();
         lines.len() as u16 - u16::from(is_status_in_footer)
     }
 
@@ -135,7 +135,7 @@ impl NodeView {
         footer_width: u16,
     ) -> (Vec<Line<'static>>, Option<Line<'static>>) {
         let fields = self.fields_that_fit(area.height);
-        let Some((stored, lost)) = &self.stored_and_lost else {
+        let Some((stored, lost)) = &self.stored_and_lost_fields else {
             return self.contents_while_up(&fields, area, footer_width);
         };
         let lines = self.format_fields(&fields, area.width, area.height - fields.len() as u16);
@@ -231,11 +231,11 @@ impl NodeView {
     /// Returns what the process is waiting for, the most important line first.
     fn status_lines(&self, width: u16) -> Vec<String> {
         let mut lines = Vec::new();
-        if let Some((detector, time_left)) = self.countdown {
+        if let Some((detector, time_left)) = self.election_countdown {
             lines.extend(election_countdown_lines(&detector, time_left));
         }
-        if !self.status.is_empty() {
-            lines.push(first_that_fits(width.into(), self.status.clone()));
+        if !self.status_wordings.is_empty() {
+            lines.push(first_that_fits(width.into(), self.status_wordings.clone()));
         }
         lines
     }
@@ -309,7 +309,7 @@ pub(super) fn tally_line(
         has_just_counted_reply && node.changed_fields.is_some() && !has_changed_field;
     let style = if is_emphasized { SELECTED } else { PLAIN };
     let progress: Option<Line<'static>> =
-        tally.progress().map(|text| Span::styled(text, style).into());
+        tally.remaining_text().map(|text| Span::styled(text, style).into());
     let dots = |gap: &'static str| {
         let dots = tally.replies.iter().map(|(_, reply)| match reply {
             ReplyStatus::Counted => Span::styled("●", process_name_style(node.name.process)),
@@ -318,7 +318,7 @@ pub(super) fn tally_line(
         });
         Some(Itertools::intersperse(dots, Span::raw(gap)).collect::<Line<'_>>())
     };
-    let subjects = tally.subjects.iter().map(|subject| highlight_notation(subject, PLAIN));
+    let headings = tally.headings.iter().map(|heading| highlight_notation(heading, PLAIN));
     let details = [
         [dots(" "), progress.clone()],
         [dots(""), progress.clone()],
@@ -336,7 +336,7 @@ pub(super) fn tally_line(
     };
     details
         .into_iter()
-        .cartesian_product(subjects)
+        .cartesian_product(headings)
         .map(line)
         .find(|line| line.width() <= width.into())
         .unwrap_or_default()

@@ -52,7 +52,7 @@ impl<'a> LabelSpot<'a> {
     pub(super) fn all(layout: &ClusterLayout<'a>) -> impl Iterator<Item = Self> {
         // Hundreds of messages may wait on one link, so its column is cached.
         let mut columns = FxHashMap::default();
-        let messages = layout.picture.messages.iter().filter(|message| message.has_label());
+        let messages = layout.picture.messages.iter().filter(|message| message.has_own_label());
         messages.enumerate().filter_map(move |(age_rank, message)| {
             let cached_column =
                 columns.entry((message.envelope.from, message.envelope.to, message.state));
@@ -122,7 +122,7 @@ impl<'a> Stack<'a> {
             (prominence, assigned_row(spot).is_none(), digit.is_none())
         });
         let may_get_label = |spot: &LabelSpot<'_>| {
-            has_rows_to_spare || spot.label.message.prominence < Prominence::Minor
+            has_rows_to_spare || spot.label.message.prominence < Prominence::PreferablyDot
         };
         let mut label_count = waiting.partition_point(may_get_label).min(free_rows.len());
         let is_narrow = column.label_area().width < MIN_WIDTH_FOR_DOTS_BESIDE_LABEL;
@@ -198,7 +198,7 @@ fn pair_in_one_row<'a>(waiting: &[LabelSpot<'a>], row: Rect) -> Option<Vec<Label
     let widths = pair.map(|spot| spot.label.essential_width());
     let areas: [Rect; 2] = Layout::horizontal(widths.map(Fill)).spacing(1).areas(row);
     for ((spot, width), area) in pair.iter_mut().zip(widths).zip(areas) {
-        if area.width < width || spot.label.message.prominence == Prominence::Minor {
+        if area.width < width || spot.label.message.prominence == Prominence::PreferablyDot {
             return None;
         }
         spot.area = area;

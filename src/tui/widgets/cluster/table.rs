@@ -336,7 +336,7 @@ impl RoleTable<'_> {
         // just changed.
         let has_second_changed = fields
             .iter()
-            .any(|field| field.field == second && field.last_changed_value().is_some());
+            .any(|field| field.field == second && field.last_changed_index().is_some());
         if let Some(tally) = &node.tally
             && !has_second_changed
         {
@@ -395,14 +395,14 @@ impl<'a> CellMessages<'a> {
             .messages
             .iter()
             .filter(|message| {
-                message.has_label() && process_listing_message(picture, message) == process
+                message.has_own_label() && process_listing_message(picture, message) == process
             })
             .map(label_of)
             .filter(is_listed)
             .collect();
 
         let most_important = labels.iter().position_min_by_key(|label| label.message.prominence)?;
-        let is_dot = labels[most_important].message.prominence == Prominence::Minor;
+        let is_dot = labels[most_important].message.prominence == Prominence::PreferablyDot;
         let label = if is_dot { None } else { Some(labels.remove(most_important)) };
         let dots = Dots::new(labels);
         Some(Self { label, dots })

@@ -5,7 +5,7 @@
 //! ╰───────────────╯╰───────────────╯
 //! Sandbox                                render_text_sections: the title,
 //! Next: A0 receives p1a(0.0) from L0.    the narration, and a body such as a menu
-//! 1 L0 → A0: p1a(0.0) next               render_targets: what a tap can pick
+//! 1 L0 → A0: p1a(0.0) next               render_tap_targets: what a tap can pick
 //! ```
 //!
 //! The cluster is still drawn as a diagram. Everything else is text that the browser lays out and
@@ -50,9 +50,9 @@ pub struct PhoneSection {
     /// Its clickable areas.
     pub targets: ClickAreas,
     /// Whether its columns must stay aligned. Otherwise each row is a paragraph to be wrapped.
-    pub has_columns: bool,
+    pub has_aligned_columns: bool,
     /// The clamped scroll position, if this section is the tabbed panel. Pass it to
-    /// [`App::set_panel_fit`].
+    /// [`App::set_panel_fit_and_scroll`].
     pub panel_scroll: Option<isize>,
     /// Whether it narrates the student's last step in a task, and so should be scrolled into view.
     /// After a mistake it is `false`, because the explanation of the mistake matters more.
@@ -121,12 +121,12 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
 
 /// Returns what the user can pick: the nodes that a prompt offers (to crash, say), or else the
 /// messages.
-pub fn render_targets(app: &App) -> Option<PhoneSection> {
+pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
     match app.overlay() {
-        Some(Overlay::Prompt(prompt)) if !prompt.nodes().is_empty() => {
+        Some(Overlay::TargetPrompt(prompt)) if !prompt.nodes().is_empty() => {
             Some(node_list_section(prompt.nodes()))
         }
-        Some(Overlay::Prompt(_)) => {
+        Some(Overlay::TargetPrompt(_)) => {
             // A message that can't be delivered has no number, but it can still be dropped.
             let scene = app.scene()?;
             let unnumbered = scene
@@ -218,7 +218,7 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     // Omit the lesson's name in two cases: a task's instruction needs the room, and the student's
     // result already begins with that name.
     let lesson = match frame {
-        Some(frame) if frame.task().is_some() || frame.is_result() => String::new(),
+        Some(frame) if frame.task().is_some() || frame.shows_student_result() => String::new(),
         Some(_) | None => heading.lesson,
     };
     let parts = [lesson, heading.position];
@@ -317,7 +317,13 @@ impl PhoneSection {
         let mut targets = Vec::new();
         draw(rows.area, &mut rows, &mut targets);
         DisplayOptions::default().apply_to_buffer(&mut rows);
-        Self { rows, targets, has_columns: false, panel_scroll: None, narrates_task_step: false }
+        Self {
+            rows,
+            targets,
+            has_aligned_columns: false,
+            panel_scroll: None,
+            narrates_task_step: false,
+        }
     }
 
     /// Draws a section whose columns must stay aligned.
@@ -325,6 +331,6 @@ impl PhoneSection {
         size: Size,
         draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas),
     ) -> Self {
-        Self { has_columns: true, ..Self::render_wrappable(size, draw) }
+        Self { has_aligned_columns: true, ..Self::render_wrappable(size, draw) }
     }
 }

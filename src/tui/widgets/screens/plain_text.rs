@@ -5,7 +5,7 @@ use ratatui::layout::Size;
 use ratatui::text::Line;
 
 use super::home;
-use crate::engine::narration::describe_action;
+use crate::engine::narration::describe_upcoming_action;
 use crate::engine::syntax::{PagePanel, strip_markdown};
 use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, TextInput};
 use crate::tui::scene::{MainContent, RunHistory, Scene};
@@ -38,9 +38,9 @@ pub fn body_lines(app: &App) -> Vec<String> {
         (None, None) => to_strings(home::menu_lines(app)),
         (None, Some(scene)) => {
             let mut lines = lesson_text_lines(app);
-            if let MainContent::Panels(frame) = scene.main_content {
+            if let MainContent::SequenceOrCosts(frame) = scene.main_content {
                 if frame.panels.contains(&PagePanel::Sequence) {
-                    lines.extend(sequence_diagram_as_sentences(&scene, frame.first_step));
+                    lines.extend(sequence_diagram_as_sentences(&scene, frame.first_step_of_page));
                 }
                 if frame.panels.contains(&PagePanel::Costs) {
                     lines.extend(to_strings(cost_table_lines(&scene.history, PANEL_SIZE.height)));
@@ -71,7 +71,7 @@ fn sequence_diagram_as_sentences(scene: &Scene<'_>, first_step: u32) -> Vec<Stri
     (first_step..=run.step_number())
         .filter_map(|number| run.step_at(number))
         .filter(|step| step.action.envelope().is_some_and(|envelope| view.shows_message(envelope)))
-        .map(|step| describe_action(view, &step.before.world, &step.action))
+        .map(|step| describe_upcoming_action(view, &step.before.world, &step.action))
         .collect()
 }
 
@@ -86,7 +86,8 @@ fn lesson_text_lines(app: &App) -> Vec<String> {
     };
     // Only a finished task needs a line for its grade. After an answer or a mistake, the text
     // already begins with the grade.
-    let grade = text.grade.filter(|grade| matches!(grade, Grade::Solved | Grade::Done));
+    let grade =
+        text.grade.filter(|grade| matches!(grade, Grade::Solved | Grade::EndOfImpossibleTask));
     let mut lines = Vec::from_iter(grade.map(|grade| format!("Task {grade}.")));
     lines.push(strip_markdown(&text.markdown));
     lines.extend(text.choices.iter().map(choice_line));

@@ -192,7 +192,7 @@ impl RunScreen<'_> {
                 // grid from after the step. Otherwise the text beside the grid would rewrap when
                 // the message arrives.
                 let is_arriving =
-                    matches!(self.scene.picture.motion, Some(Motion::Arriving { .. }));
+                    matches!(self.scene.picture.motion, Some(Motion::ArrivingAtReceiver { .. }));
                 let scene_after_step = is_arriving.then(|| self.app.scene()).flatten();
                 let votes = scene_after_step.as_ref().unwrap_or(self.scene).votes.as_ref();
 
@@ -402,7 +402,7 @@ pub enum Overflow {
     /// The title or the text is cut off.
     Text,
     /// The page's code or log panel is cut off, or leaves no room for the cluster's boxes.
-    Panel,
+    CodeOrLogPanel,
 }
 
 /// Returns what a screen of `size` can't show of the open lesson frame, or `None` if all of it
@@ -415,7 +415,7 @@ pub fn lesson_frame_overflow(app: &App, (width, height): (u16, u16)) -> Option<O
     if !drawn.shows_whole_text || !title_fits {
         return Some(Overflow::Text);
     }
-    drawn.is_code_or_log_cut_off.then_some(Overflow::Panel)
+    drawn.is_code_or_log_cut_off.then_some(Overflow::CodeOrLogPanel)
 }
 
 const MIN_WIDTH_FOR_SIDE_COLUMN: u16 = 120;

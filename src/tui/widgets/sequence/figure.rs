@@ -257,13 +257,13 @@ impl<'a> SendingSteps<'a> {
                         !(machine.hosts(envelope.from) && machine.hosts(envelope.to))
                     });
                 }
-                ActionClass::NewExchange(_)
+                ActionClass::ProcessInitiative(_)
                 | ActionClass::Retransmission(_)
                 | ActionClass::Ping(_)
                 | ActionClass::LinkCut
                 | ActionClass::Slowdown(_)
                 | ActionClass::NetworkRepair
-                | ActionClass::Bookkeeping => {}
+                | ActionClass::OptionChangeOrWait => {}
             }
             for envelope in step.messages_put_in_flight() {
                 sending_steps_of_copies.entry(envelope).or_default().push_back(number);

@@ -110,7 +110,7 @@ pub(crate) fn step_number_span(run: &RunTree, number: u32) -> Span<'static> {
 }
 
 fn step_number_width(run: &RunTree) -> usize {
-    run.branch_length().to_string().len().max(2)
+    run.length_including_undone().to_string().len().max(2)
 }
 
 /// The columns to the left of the lifelines: the step's number and, if any step is timed, its time
@@ -159,7 +159,7 @@ pub(super) fn caption_of_steps(
     let mut line = match delivered_or_dropped_message(step) {
         Some(envelope) => message_line(history, envelope, width),
         None => highlight_notation(
-            &truncate(&summarize_step(&view.marking_commands(), step), width),
+            &truncate(&summarize_step(&view.with_colored_command_names(), step), width),
             PLAIN,
         ),
     };
@@ -192,7 +192,7 @@ pub(crate) fn message_line(
     envelope: &Envelope,
     width: u16,
 ) -> Line<'static> {
-    let view = history.view.marking_commands();
+    let view = history.view.with_colored_command_names();
     let texts = Detail::ON_SCREEN.map(|detail| view.notation(detail).message(&envelope.message));
     let rejected_ballot = history.rejected_ballot(envelope);
     let Some(note) = rejected_ballot.map(|ballot| format!(" rejects {ballot}")) else {

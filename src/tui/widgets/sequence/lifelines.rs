@@ -410,14 +410,14 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [StyledSymbol]) {
         ActionClass::Crash(_) => ("✗", FAULT),
         ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => ("✗", FAULT),
         ActionClass::Restart(_)
-        | ActionClass::NewExchange(_)
+        | ActionClass::ProcessInitiative(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_) => ("●", PLAIN),
         ActionClass::Duplication(_)
         | ActionClass::LinkCut
         | ActionClass::Slowdown(_)
         | ActionClass::NetworkRepair
-        | ActionClass::Bookkeeping => return,
+        | ActionClass::OptionChangeOrWait => return,
     };
     let processes = match delivered_or_dropped_message(step) {
         Some(envelope) => vec![envelope.to],

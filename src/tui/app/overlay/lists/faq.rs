@@ -8,7 +8,8 @@ use itertools::Itertools;
 use crate::engine::narration::join_with_and;
 use crate::engine::sim::{Action, Machine};
 use crate::engine::syntax::{
-    Lesson, LessonText, LessonTrack, PageKind, escape_markdown, reach_example, resembles_reach,
+    Lesson, LessonText, LessonTrack, PageKind, escape_markdown, example_reach_query,
+    resembles_reach_query,
 };
 use crate::lesson::built_in_lessons;
 use crate::tui::app::help::{GLOSSARY, HelpPage, LEGEND};
@@ -50,7 +51,7 @@ pub(crate) fn faq_picker(
 
 /// Returns an entry that passes `text` to the model checker, if it begins like a `reach` question.
 fn reach_entry_from_filter(text: &str) -> Option<PickerEntry> {
-    if !resembles_reach(text) {
+    if !resembles_reach_query(text) {
         return None;
     }
     let words = text.trim_start_matches(':').split_whitespace();
@@ -212,7 +213,7 @@ fn reachability_questions(scene_input: &SceneInput<'_>) -> Vec<PickerEntry> {
             .with_group(SEARCH_GROUP)
             .with_detail("Enter searches for a run from here that gets there.")
     });
-    let example = reach_example(scene_input.run.world().cluster());
+    let example = example_reach_query(scene_input.run.world().cluster());
     let own_question = PickerEntry::new(format!("Type: {example}"), Menu::Reach.into())
         .with_group(SEARCH_GROUP)
         .with_keywords("acceptors state possible exam happen")

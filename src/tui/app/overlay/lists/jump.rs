@@ -41,7 +41,7 @@ fn page_picker(guide: &Guide) -> Picker {
         PickerEntry::new(format!("{number} {title}"), AppCommand::GoToPage(number))
     };
     let mut entries: Vec<_> = pages.map(entry).collect();
-    if guide.frames().iter().any(LessonFrame::is_result) {
+    if guide.frames().iter().any(LessonFrame::shows_student_result) {
         entries.push(PickerEntry::new("Your result", Move::Last.into()));
         entries.push(PickerEntry::new("Start over", AppCommand::AskToStartOver));
     }

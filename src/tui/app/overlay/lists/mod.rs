@@ -23,7 +23,7 @@ pub(crate) fn lesson_picker(library: &ContentLibrary) -> Picker {
     let suggested = library.suggested_lesson();
     let selected = lessons.iter().position(|lesson| Arc::ptr_eq(suggested, lesson));
     let entries = lessons.into_iter().map(|lesson| {
-        let (status, detail) = match library.id_clash(&lesson.id) {
+        let (status, detail) = match library.duplicate_id_warning(&lesson.id) {
             Some(clash) => ("same id".to_owned(), escape_markdown(&clash)),
             None => (library.lesson_status(lesson), lesson.about.to_string()),
         };

@@ -13,18 +13,18 @@ use crate::tui::app::input::InputError;
 
 /// Creates an experiment from a copy of `run`, which a lesson is showing at `frame`.
 pub(crate) fn on_page(frame: &LessonFrame, run: &RunTree) -> FreePlay {
-    use HideableConcept::{Chosen, Details, Rules, Status};
+    use HideableConcept::{Chosen, RuleChanges, SandboxDetails, Status};
     let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
     let is_task = frame.task().is_some();
 
     // Show what the user needs to follow their own steps, unless that would give a task away.
     let mut view = frame.view.clone();
     if !is_task && frame.timed_part.is_none() {
-        view.visible.extend([Chosen, Rules, Status].map(ViewItem::Concept));
+        view.visible.extend([Chosen, RuleChanges, Status].map(ViewItem::Concept));
         view.hidden_messages.clear();
     }
 
-    let looks_like_sandbox = frame.view.shows_concept(Details);
+    let looks_like_sandbox = frame.view.shows_concept(SandboxDetails);
     let mut origin = Origin::Page {
         start: run.step_number(),
         frame: Box::new(frame.clone()),

@@ -72,7 +72,7 @@ pub(crate) fn handle_move(
 
 /// Goes to the `step` that the user has typed.
 pub(crate) fn go_to_step(play: &mut FreePlay, step: u32) -> Result<(), InputError> {
-    let last = play.run().branch_length();
+    let last = play.run().length_including_undone();
     if step > last {
         return Err(InputError::NoSuchStep { step, last });
     }

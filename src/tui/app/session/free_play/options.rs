@@ -58,7 +58,7 @@ pub(crate) fn fresh_sandbox(play: &FreePlay, setup: Setup) -> Result<FreePlay, I
 /// survive resetting or reopening a run, by which time the user may have forgotten them.
 pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
     let context = play.run().world().context();
-    if context.is_correct_paxos() || play.view().hides_bug(context) {
+    if context.is_correct_paxos() || play.view().hides_enabled_bug(context) {
         return None;
     }
     let mut sentences = Vec::new();

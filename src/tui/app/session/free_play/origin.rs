@@ -77,7 +77,7 @@ impl Origin {
     /// Translates the step numbers into those of `replay`, which may have added or dropped steps.
     pub(super) fn renumber_steps_for(&mut self, replay: &Replay) {
         let end = replay.run.step_number();
-        let renumber = |step: u32| match replay.steps_before.get(step as usize) {
+        let renumber = |step: u32| match replay.length_before_each_step.get(step as usize) {
             Some(&new_step) => new_step.min(end),
             None => end,
         };
@@ -89,7 +89,7 @@ impl Origin {
             }
             Self::Page { start, frame, .. } => {
                 *start = renumber(*start);
-                frame.first_step = renumber(frame.first_step - 1) + 1;
+                frame.first_step_of_page = renumber(frame.first_step_of_page - 1) + 1;
             }
         }
     }

@@ -15,9 +15,9 @@ pub(crate) fn capture(play: &FreePlay) -> Autosave {
     let last_step = play.run().last_step().map(|step| summarize_step(play.view(), step));
     Autosave {
         last_step: last_step.unwrap_or_default(),
-        steps: play.run().step_count(),
+        steps: play.run().step_count_in_all_branches(),
         undone_step: play.start_of_undone_change(),
-        skips_names: play.has_gap_in_command_names(),
+        has_gap_in_command_names: play.has_gap_in_command_names(),
         experiment: play.origin().experiment_start().map(|start| saved_experiment(play, start)),
         ..Autosave::default()
     }
@@ -33,8 +33,8 @@ fn saved_experiment(play: &FreePlay, start: u32) -> SavedExperiment {
             lesson: frame.lesson.id.clone(),
             page: frame.page_spec().title.to_string(),
             step: frame.shown_run().step_number(),
-            first_step: Some(frame.first_step),
-            has_left_picture: !play.origin().keeps_page_layout(),
+            first_step_of_page: Some(frame.first_step_of_page),
+            uses_sandbox_layout: !play.origin().keeps_page_layout(),
         }),
     }
 }
@@ -50,11 +50,11 @@ pub(crate) fn restore(
     library: &ContentLibrary,
 ) -> FreePlay {
     let mut view = ViewOptions::default();
-    let mut origin = Origin::Sandbox { has_gap_in_command_names: saved.skips_names };
+    let mut origin = Origin::Sandbox { has_gap_in_command_names: saved.has_gap_in_command_names };
     if let Some(experiment) = &saved.experiment {
         view.visible = experiment.shows.iter().flat_map(|name| name.parse()).collect();
         view.hidden_messages = experiment.hides.iter().flat_map(|name| name.parse()).collect();
-        let start = experiment.start.min(run.branch_length());
+        let start = experiment.start.min(run.length_including_undone());
         let page =
             experiment.origin.as_ref().and_then(|frame| find_page_origin(frame, start, library));
         origin = page.unwrap_or(Origin::Generated {
@@ -76,6 +76,7 @@ fn find_page_origin(saved: &SavedFrame, start: u32, library: &ContentLibrary) ->
     let frames = frames_for_page(lesson, index + 1).ok()?;
     let is_at_saved_step = |frame: &&LessonFrame| frame.shown_run().step_number() == saved.step;
     let mut frame = Box::new(frames.iter().find(is_at_saved_step).or(frames.last())?.clone());
-    frame.first_step = saved.first_step.unwrap_or(frame.first_step).clamp(1, start + 1);
-    Some(Origin::Page { start, frame, keeps_page_layout: !saved.has_left_picture })
+    frame.first_step_of_page =
+        saved.first_step_of_page.unwrap_or(frame.first_step_of_page).clamp(1, start + 1);
+    Some(Origin::Page { start, frame, keeps_page_layout: !saved.uses_sandbox_layout })
 }

@@ -217,7 +217,7 @@ impl FreePlay {
             |envelope| !run.world().is_held(envelope) && run.digits().of(envelope).is_none();
         if displayed_messages(run, view).any(lacks_digit) {
             self.stepper
-                .navigate(|run| run.renumber_messages(|envelope| view.shows_message(envelope)));
+                .navigate(|run| run.reassign_digits(|envelope| view.shows_message(envelope)));
         }
     }
 

@@ -43,7 +43,7 @@ impl Visibility {
     /// Like [`Self::reveal_taken_step`], but keeps the page layout: the step may never be taken.
     pub(super) fn reveal_upcoming_step(&mut self, action: &Action, cluster: Cluster) {
         self.reveal_step(action, cluster, |visibility, process| {
-            visibility.view.reveal_like_peers(process);
+            visibility.view.reveal_group_if_hidden(process);
         });
     }
 
@@ -72,7 +72,7 @@ impl Visibility {
     /// Gives `process` a box with the fields that others of its role show. If the whole role is
     /// hidden, switches to the sandbox layout. A hidden client never causes that switch.
     pub(super) fn reveal_process(&mut self, process: ProcessId) {
-        self.view.reveal_like_peers(process);
+        self.view.reveal_group_if_hidden(process);
         if !matches!(process, ProcessId::Client(_)) && !self.view.shows_process(process) {
             self.switch_to_sandbox_layout();
         }

@@ -4,7 +4,7 @@
 use super::origin::Origin;
 use super::visibility::Visibility;
 use super::{FreePlay, options, what_if_caption};
-use crate::engine::narration::describe_action;
+use crate::engine::narration::describe_upcoming_action;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::Setup;
 use crate::engine::timeline::Replay;
@@ -25,7 +25,7 @@ pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<Free
     let mut what_if = free_play_on_replay(play, &replay);
     what_if.apply_plan(&replay.plan)?;
     options::apply(&mut what_if, values)?;
-    let is_empty_sandbox = play.run().branch_length() == 0 && !play.is_experiment();
+    let is_empty_sandbox = play.run().length_including_undone() == 0 && !play.is_experiment();
     if !is_empty_sandbox {
         what_if.set_caption(&what_if_caption::describe_difference(
             play.view(),
@@ -40,7 +40,7 @@ pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<Free
 fn replay_with(play: &FreePlay, values: &OptionsMenuValues) -> Result<Replay, InputError> {
     let mut setup = play.run().setup().clone();
     let changes_acceptors = values.cluster.acceptors != setup.cluster.acceptors;
-    if changes_acceptors && play.run().world().context().has_reconfiguration() {
+    if changes_acceptors && play.run().world().context().has_reconfiguration_request() {
         return Err(InputError::ReconfigurationNamesAcceptors);
     }
     setup.cluster = values.cluster;
@@ -49,14 +49,14 @@ fn replay_with(play: &FreePlay, values: &OptionsMenuValues) -> Result<Replay, In
     let replay = Replay::new(play.run(), &setup)?;
 
     // Stopping early for lack of a quorum is a result worth showing. Any other stop is an error.
-    let first_unreplayed_step = replay.steps_before.len() as u32 + 1;
+    let first_unreplayed_step = replay.length_before_each_step.len() as u32 + 1;
     if first_unreplayed_step <= play.run().step_number()
         && replay.missing_quorum.is_none()
         && let Some(step) = play.run().step_at(first_unreplayed_step)
     {
         return Err(InputError::StepImpossibleInNewCluster {
             number: first_unreplayed_step,
-            action: describe_action(play.view(), &step.before.world, &step.action),
+            action: describe_upcoming_action(play.view(), &step.before.world, &step.action),
         });
     }
     Ok(replay)
@@ -71,7 +71,7 @@ fn free_play_on_replay(play: &FreePlay, replay: &Replay) -> FreePlay {
         && frame.narrates_last_step
         && play.is_at_experiment_start()
     {
-        origin.set_experiment_start(frame.first_step.saturating_sub(1));
+        origin.set_experiment_start(frame.first_step_of_page.saturating_sub(1));
     }
     origin.renumber_steps_for(replay);
     if let Origin::Sandbox { has_gap_in_command_names } = &mut origin {

@@ -4,7 +4,7 @@
 //! > now needs 3.
 
 use crate::engine::narration::{HideableConcept, ViewOptions, join_with_and};
-use crate::engine::protocol::{CommandId, Configuration, Phase, ProcessId, Quorum};
+use crate::engine::protocol::{CommandId, Configuration, Phase, ProcessId, QuorumTally};
 use crate::engine::sim::World;
 use crate::engine::timeline::{MissingQuorum, Replay, RunTree, run_until_idle};
 use crate::engine::wording::format_count;
@@ -22,14 +22,14 @@ pub(super) fn describe_difference(
         sentences.extend(missing_quorum);
         sentences.extend(describe_chosen_difference(view, original, &replay.run));
         sentences.extend(describe_cost_difference(view, original, &replay.run));
-        if !replay.reaches_step(original.branch_length()) {
+        if !replay.reaches_step(original.length_including_undone()) {
             sentences.push("Not all of the steps ahead carry over.".to_owned());
         }
     } else {
         sentences.extend(missing_quorum.map(|reason| format!("The replay stops early: {reason}")));
     }
-    if !replay.left_out.is_empty() {
-        let names = join_with_and(&replay.left_out);
+    if !replay.removed_processes.is_empty() {
+        let names = join_with_and(&replay.removed_processes);
         sentences.push(format!("The steps of {names} are left out."));
     }
     if sentences.is_empty() {
@@ -48,8 +48,12 @@ fn describe_new_quorums(original: &RunTree, replayed: &RunTree) -> Option<String
         return None;
     }
     let acceptors = format_count(new[0].members().count(), "acceptor", "acceptors");
-    let [phase1, phase2] = new.map(Quorum::size);
-    let crashes = format_count(new[0].spare().min(new[1].spare()), "crash", "crashes");
+    let [phase1, phase2] = new.map(QuorumTally::size);
+    let crashes = format_count(
+        new[0].spare_member_count().min(new[1].spare_member_count()),
+        "crash",
+        "crashes",
+    );
     let sizes = if phase1 == phase2 {
         format!("a quorum is {phase1}")
     } else {
@@ -74,7 +78,8 @@ fn describe_cost_difference(
     let [original, replayed] = &[run_until_idle(original)?, run_until_idle(replayed)?];
     let costs = original.costs().commands;
     // A command has a count of message delays only once its client has had the response.
-    let (&command, _) = costs.iter().rfind(|(_, cost)| cost.message_delays.is_some())?;
+    let (&command, _) =
+        costs.iter().rfind(|(_, cost)| cost.message_delays_to_complete.is_some())?;
     let [before, now] = [original, replayed].map(|run| count_messages(view, run, command));
     let (name, before, now) = (view.command_name(command), before?, now?);
     (now != before).then(|| format!("{name} takes {now} messages instead of {before}."))
@@ -84,7 +89,7 @@ fn describe_cost_difference(
 fn count_messages(view: &ViewOptions, run: &RunTree, command: CommandId) -> Option<u64> {
     let command = run.world().context().command_named(command.name())?;
     let cost = run.costs().commands.remove(&command)?;
-    let has_response = cost.message_delays.is_some();
+    let has_response = cost.message_delays_to_complete.is_some();
     if !has_response {
         return None;
     }
@@ -106,12 +111,12 @@ fn count_messages(view: &ViewOptions, run: &RunTree, command: CommandId) -> Opti
 
 /// Describes a quorum that the replay has not reached: "L0 has 2 promises, but now needs 3."
 fn describe_missing_quorum(
-    MissingQuorum { round_trip, quorum }: MissingQuorum,
+    MissingQuorum { phase_instance, quorum }: MissingQuorum,
     original: &World,
 ) -> String {
-    let (leader, count) = (round_trip.ballot.leader, quorum.replies().count());
+    let (leader, count) = (phase_instance.ballot.leader, quorum.replies().count());
     // A leader runs phase 1 once per ballot, and phase 2 once per slot.
-    let (phase, replies) = match round_trip.slot {
+    let (phase, replies) = match phase_instance.slot {
         None => (Phase::One, format_count(count, "promise", "promises")),
         Some(slot) => {
             let votes = format_count(count, "vote", "votes");

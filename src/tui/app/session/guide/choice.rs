@@ -32,7 +32,7 @@ pub enum Grade {
     Solved,
     /// A finished task whose goal is deliberately unreachable.
     #[strum(to_string = "done")]
-    Done,
+    EndOfImpossibleTask,
 }
 
 /// What the student has done with the choices, which are identified by index.
@@ -108,7 +108,9 @@ impl ChoiceState {
 pub(super) fn quiz_choices(frame: &LessonFrame) -> &[QuizChoice] {
     match &frame.kind {
         FrameKind::Question(choices) | FrameKind::Answer(choices) => choices,
-        FrameKind::Read | FrameKind::Task(_) | FrameKind::TaskSolved | FrameKind::Result => &[],
+        FrameKind::Read | FrameKind::Task(_) | FrameKind::TaskSolved | FrameKind::StudentResult => {
+            &[]
+        }
     }
 }
 

@@ -3,8 +3,8 @@
 //!
 //! A lesson is a list of [frames](crate::lesson::LessonFrame), one per key press. The [`Guide`]
 //! knows which frame is on screen. `StudentWork` holds what is saved: the answers and the steps in
-//! tasks. Three other types last only while one frame is on screen: the `ChoiceState` in a question,
-//! the `OpenTask`, and the `Playback` of a plot.
+//! tasks. Three other types last only while one frame is on screen: the `ChoiceState` in a
+//! question, the `OpenTask`, and the `Playback` of a plot.
 
 mod choice;
 mod playback;

@@ -22,7 +22,7 @@ impl Playback {
     /// Rewinds to the start of `part`. Returns `None` for a plot's first part, which isn't
     /// animated.
     pub(super) fn start(part: &TimedPart) -> Option<Self> {
-        let first_step = part.previous_part_end()?;
+        let first_step = part.last_step_of_previous_part()?;
         let mut run = part.run().clone();
         run.jump_to_step(first_step);
         let length = part.interval.end.saturating_sub(part.interval.start);

@@ -29,7 +29,7 @@ pub struct Guide {
     after_last_frame: AfterLastFrame,
     frame_index: usize,
     /// Whether the student has ever reached the last frame.
-    is_finished: bool,
+    has_reached_end: bool,
     /// Whether the student jumped to this page from the result. If so, the page leads back there.
     came_from_result: bool,
     choice_state: ChoiceState,
@@ -55,7 +55,7 @@ impl Guide {
             work: StudentWork::new(frames),
             after_last_frame,
             frame_index: 0,
-            is_finished: false,
+            has_reached_end: false,
             came_from_result: false,
             choice_state: ChoiceState::Untouched,
             task: None,
@@ -99,7 +99,9 @@ impl Guide {
     pub(crate) fn scene_input(&self) -> SceneInput<'_> {
         let frame = self.frame();
         let screen = match &self.task {
-            Some(task) => ScreenKind::Task { frame, has_had_help: task.shows_hint_or_mistake() },
+            Some(task) => {
+                ScreenKind::Task { frame, shows_hint_or_mistake: task.shows_hint_or_mistake() }
+            }
             None => ScreenKind::Page(frame),
         };
         SceneInput {
@@ -111,14 +113,15 @@ impl Guide {
 
     /// Returns the action that leads to the next frame, except in a task.
     fn action_toward_next_frame(&self) -> Option<&Action> {
-        let next = self.next_frame().filter(|next| self.task.is_none() && !next.is_result())?;
+        let next =
+            self.next_frame().filter(|next| self.task.is_none() && !next.shows_student_result())?;
         self.frame().first_action_toward(next)
     }
 
     /// Returns the [report](LessonProgress::result_report) to hand in, if the result is on screen.
     pub fn result_report(&self) -> Option<String> {
         let frame = self.frame();
-        frame.is_result().then(|| self.progress().result_report(&frame.lesson))
+        frame.shows_student_result().then(|| self.progress().result_report(&frame.lesson))
     }
 
     /// Returns `true` if [`Self::tick`] has anything to advance.
@@ -173,7 +176,7 @@ impl Guide {
 
     /// Returns the index of the result's frame, if the lesson has one.
     fn result_index(&self) -> Option<usize> {
-        self.frames().iter().rposition(LessonFrame::is_result)
+        self.frames().iter().rposition(LessonFrame::shows_student_result)
     }
 
     /// Returns the index of the frame that the current page leads to, which may be the result.
@@ -228,14 +231,16 @@ impl Guide {
     pub(crate) fn command_for_move(&self, movement: Move) -> Option<AppCommand> {
         let frame = self.frame();
         match (movement, self.next_lesson()) {
-            (Move::Confirm, _) if frame.page_spec().lists_pseudocode && !frame.is_result() => {
+            (Move::Confirm, _)
+                if frame.page_spec().lists_pseudocode && !frame.shows_student_result() =>
+            {
                 Some(Menu::Pseudocode.into())
             }
             (Move::Step | Move::Confirm, Some(lesson)) => {
                 Some(AppCommand::NextLesson(Arc::clone(lesson)))
             }
             (Move::Digit(_), _) if self.choice_texts().is_empty() => Some(AppCommand::ShowDigits),
-            (Move::Reset, _) if frame.is_result() => Some(AppCommand::AskToStartOver),
+            (Move::Reset, _) if frame.shows_student_result() => Some(AppCommand::AskToStartOver),
             _ if self.is_closed_by(movement) => Some(AppCommand::Quit),
             _ => None,
         }
@@ -299,7 +304,7 @@ impl Guide {
         let page = self.work.page_frame_range(self.frame_index);
         self.came_from_result &= page.contains(&index);
         self.frame_index = index.min(self.frames().len() - 1);
-        self.is_finished |= self.is_at_last_frame();
+        self.has_reached_end |= self.is_at_last_frame();
         if matches!(self.frame().kind, FrameKind::Answer(_)) {
             self.work.record_help(self.frame_index, Help::Solution);
         }
@@ -341,7 +346,7 @@ impl Guide {
     /// Returns the numbered choices of the current frame, in Markdown.
     pub(super) fn choice_texts(&self) -> Vec<String> {
         let frame = self.frame();
-        if frame.is_result() {
+        if frame.shows_student_result() {
             return self.progress().result_details(&frame.lesson);
         }
         quiz_choices(frame).iter().map(|choice| choice.text.clone()).collect()
@@ -350,7 +355,7 @@ impl Guide {
     /// Returns `true` if the student has selected one of the questions and tasks that the result
     /// lists.
     pub(crate) fn is_result_row_selected(&self) -> bool {
-        self.frame().is_result() && self.choice_state != ChoiceState::Untouched
+        self.frame().shows_student_result() && self.choice_state != ChoiceState::Untouched
     }
 
     /// Picks the choice with `digit`. If the answer is already revealed, only highlights the
@@ -390,7 +395,7 @@ impl Guide {
     }
 
     fn pick(&mut self, index: usize) {
-        if self.frame().is_result() {
+        if self.frame().shows_student_result() {
             return self.revisit_exercise(index);
         }
         let choice = quiz_choices(self.frame())[index].clone();
@@ -462,13 +467,16 @@ impl Guide {
 /// Saving.
 impl Guide {
     pub(crate) fn progress(&self) -> LessonProgress {
-        LessonProgress { is_finished: self.is_finished, ..self.work.to_progress(self.frame_index) }
+        LessonProgress {
+            has_reached_end: self.has_reached_end,
+            ..self.work.to_progress(self.frame_index)
+        }
     }
 
     /// Resumes from `progress`. Steps that an edit to the lesson has invalidated are set aside.
     pub(crate) fn restore(&mut self, progress: &LessonProgress) {
         self.work.restore(progress);
-        self.is_finished |= progress.is_finished;
+        self.has_reached_end |= progress.has_reached_end;
         let page = progress.page_index_in(&self.frame().lesson) + 1;
         let frames = self.work.page_frame_range(self.first_frame_of_page(page).unwrap_or(0));
         self.go_to_frame(frames.start + progress.frame.min(frames.len() - 1));
@@ -500,7 +508,7 @@ impl Guide {
     /// Erases the student's work, and goes to the first frame.
     pub(crate) fn start_over(&mut self) {
         self.work.clear();
-        (self.is_finished, self.came_from_result) = (false, false);
+        (self.has_reached_end, self.came_from_result) = (false, false);
         self.go_to_frame(0);
     }
 

@@ -10,7 +10,7 @@ use std::ops::Range;
 
 use crate::engine::timeline::RunTree;
 use crate::lesson::{
-    Help, LessonFrame, LessonProgress, OutdatedAttempt, QuizChoice, frames_after_task,
+    Help, LessonFrame, LessonProgress, OutdatedAttempt, QuizChoice, frames_for_student_solution,
 };
 
 /// The student's answers, attempts and solutions. Frames are identified by index.
@@ -27,7 +27,7 @@ pub(super) struct StudentWork {
     wrong_answers: BTreeMap<String, String>,
     /// The most revealing kind of help that the student has had on each page, by title.
     help: BTreeMap<String, Help>,
-    outdated: BTreeSet<OutdatedAttempt>,
+    outdated_attempts: BTreeSet<OutdatedAttempt>,
     /// The titles of the pages whose work was set aside when the lesson was opened.
     newly_outdated_pages: BTreeSet<String>,
 }
@@ -65,12 +65,12 @@ impl StudentWork {
                     OutdatedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
                 if !self.try_restore(&work) {
                     self.newly_outdated_pages.insert(page.clone());
-                    self.outdated.insert(work);
+                    self.outdated_attempts.insert(work);
                 }
             }
-            for work in &saved.outdated {
+            for work in &saved.outdated_attempts {
                 if work.is_solution == is_solution && !self.try_restore(work) {
-                    self.outdated.insert(work.clone());
+                    self.outdated_attempts.insert(work.clone());
                 }
             }
         }
@@ -131,7 +131,7 @@ impl StudentWork {
             answers: self.answers.clone(),
             wrong_answers: self.wrong_answers.clone(),
             help: self.help.clone(),
-            outdated: self.outdated.clone(),
+            outdated_attempts: self.outdated_attempts.clone(),
             ..LessonProgress::default()
         }
     }
@@ -198,7 +198,7 @@ impl StudentWork {
     /// rewound to the task's start, so that the student can redo its steps.
     pub(super) fn set_solution(&mut self, index: usize, mut run: RunTree) {
         let following = &self.frames[index + 1..self.page_frame_range(index).end];
-        self.solutions.insert(index, frames_after_task(following, run.clone()));
+        self.solutions.insert(index, frames_for_student_solution(following, run.clone()));
         run.jump_to_step(self.frames[index].run.step_number());
         self.set_attempt(index, run);
     }

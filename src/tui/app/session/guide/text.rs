@@ -34,7 +34,7 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
     let frame = guide.frame();
     let panel = panel_of(frame, guide.choice_state());
     match frame.kind {
-        FrameKind::Result => TextPanel {
+        FrameKind::StudentResult => TextPanel {
             markdown: guide.progress().result_summary(&frame.lesson),
             choices: guide.choice_state().rows(frame, guide.choice_texts()),
             ..panel
@@ -58,7 +58,7 @@ pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
     let mut texts = Vec::new();
     for frame in page.iter().filter(|frame| frame.has_same_boxes_as(guide.frame())) {
         let runs = match frame.kind {
-            FrameKind::Task(_) => &frame.page_runs,
+            FrameKind::Task(_) => &frame.runs_for_layout,
             _ => std::slice::from_ref(&frame.run),
         };
         let wrong = quiz_choices(frame).iter().positions(|choice| !choice.is_correct);
@@ -85,9 +85,13 @@ fn panel_of(frame: &LessonFrame, choice_state: ChoiceState) -> TextPanel {
 /// Returns the grade of the task that the current frame concludes, unless the student skipped it.
 fn task_grade(guide: &Guide) -> Option<Grade> {
     let frame = guide.frame();
-    let task = frame.page_spec().task().filter(|_| frame.concludes_task())?;
+    let task = frame.page_spec().task().filter(|_| frame.shows_solved_task())?;
     let _students_solution = guide.work().solution(guide.frame_index().checked_sub(1)?)?;
-    if task.goal.holds(frame.run.state()) { Some(Grade::Solved) } else { Some(Grade::Done) }
+    if task.goal.holds(frame.run.state()) {
+        Some(Grade::Solved)
+    } else {
+        Some(Grade::EndOfImpossibleTask)
+    }
 }
 
 /// Returns the latest hint and the instructions. A mistake takes the place of the instructions,
@@ -108,7 +112,7 @@ pub(crate) fn position_label(guide: &Guide) -> String {
     let position = match (delivery_budget, guide.after_last_frame()) {
         (Some((left, limit)), _) => format!("deliveries left: {left} of {limit}"),
         (None, AfterLastFrame::CloseSession) => String::new(),
-        _ if frame.is_result() => String::new(),
+        _ if frame.shows_student_result() => String::new(),
         (None, AfterLastFrame::Stay | AfterLastFrame::OpenNextLesson(_)) => {
             let page = format!("{} of {}", frame.page, frame.lesson.pages.len());
             page + &frame_counter(guide).unwrap_or_default()
