@@ -129,7 +129,7 @@ mod long_run {
 
     /// Asks the tree for everything that one screen of the sandbox shows.
     fn query_for_redraw(run: &RunTree) {
-        black_box((run.state(), run.last_step(), run.length_including_undone()));
+        black_box((run.state(), run.last_step(), run.length_including_steps_ahead()));
         black_box(run.quorum_completing_votes().next());
         black_box((run.costs(), run.state().monitor.violations()));
         black_box(run.messages_in_flight().collect::<Vec<_>>());

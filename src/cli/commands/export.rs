@@ -186,7 +186,7 @@ fn requested_positions(
         }
         None => {
             let run = session.run();
-            (0, run.step_number() as usize, run.length_including_undone() as usize)
+            (0, run.step_number() as usize, run.length_including_steps_ahead() as usize)
         }
     };
     let start = args.step.unwrap_or(default_step);

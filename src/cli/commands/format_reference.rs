@@ -23,8 +23,8 @@ pub(crate) fn file_formats_help() -> String {
         let heading = format!("{} {}", invariant.code(), invariant.name());
         (heading, invariant.meaning())
     });
-    // The fields that a process must keep in stable storage for Paxos to be correct.
-    let stable_fields = StableField::MUST_SURVIVE_CRASH.map(|field| format!("    {field}"));
+    // The fields that are in stable storage by default.
+    let stable_fields = StableField::STORED_BY_DEFAULT.map(|field| format!("    {field}"));
     TEMPLATE
         .replace("{messages}", &format_two_columns(messages))
         .replace("{options}", &format_two_columns(option_rows()))

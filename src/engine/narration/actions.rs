@@ -121,7 +121,7 @@ fn option_change_label(world: &World, change: OptionChange) -> String {
             format!("Once again, {}", bug.violated_rule())
         }
         OptionChange::Stable(SetChange::Add(field))
-            if StableField::MUST_SURVIVE_CRASH.contains(&field) =>
+            if StableField::STORED_BY_DEFAULT.contains(&field) =>
         {
             format!("Once again, {}", field.durability_rule())
         }

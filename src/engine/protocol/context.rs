@@ -185,7 +185,7 @@ impl ProtocolContext {
         })
     }
 
-    /// Returns `true` if no bug is enabled, stable storage has all that Paxos needs, and quorums
+    /// Returns `true` if no bug is enabled, stable storage has all its default fields, and quorums
     /// intersect.
     pub fn is_correct_paxos(&self) -> bool {
         !self.options.has_bug_or_unsafe_storage() && self.quorums_intersect()

@@ -42,7 +42,7 @@ options! {
     /// performed (section 4.2).
     garbage_collection: bool = false;
     /// The fields in stable storage, which survive a crash.
-    stable: BTreeSet<StableField> = StableField::MUST_SURVIVE_CRASH.into();
+    stable: BTreeSet<StableField> = StableField::STORED_BY_DEFAULT.into();
     /// The injected bugs. The default is none.
     bugs: BTreeSet<Bug> = BTreeSet::new();
 }
@@ -124,7 +124,7 @@ impl ProtocolOptions {
 
     /// Returns the fields that correct Paxos keeps in stable storage, but [`Self::stable`] lacks.
     pub fn missing_stable_fields(&self) -> impl Iterator<Item = StableField> {
-        StableField::MUST_SURVIVE_CRASH.into_iter().filter(|field| !self.stable.contains(field))
+        StableField::STORED_BY_DEFAULT.into_iter().filter(|field| !self.stable.contains(field))
     }
 }
 

@@ -57,7 +57,7 @@ impl StableField {
     pub const ALL: &[Self] = <Self as VariantArray>::VARIANTS;
 
     /// The fields that correct Paxos keeps in stable storage.
-    pub const MUST_SURVIVE_CRASH: [Self; 7] = [
+    pub const STORED_BY_DEFAULT: [Self; 7] = [
         Self::AcceptorBallotNum,
         Self::AcceptorAccepted,
         Self::LeaderBallotNum,

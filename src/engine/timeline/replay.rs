@@ -35,7 +35,7 @@ pub struct Replay {
     /// The new run, at the step that corresponds to the current one of the original.
     pub run: RunTree,
     /// The steps still to take: first the replies that `missing_quorum` lacks, and then any steps
-    /// that the user had undone in the original.
+    /// that follow the original's current step.
     pub plan: Plan,
     /// For each step of the original, the length of the new run just before that step was replayed.
     /// Skipped steps have an entry too. The list ends where the replay stopped.
@@ -88,7 +88,7 @@ impl Replay {
         let setup =
             &Setup { names: preserved_command_names(original, setup.cluster), ..setup.clone() };
         let replay = Self::attempt(original, setup, true)?;
-        if replay.reaches_step(original.length_including_undone()) {
+        if replay.reaches_step(original.length_including_steps_ahead()) {
             return Ok(replay);
         }
         // Try again, this time dropping no messages of the added processes. With four acceptors, a

@@ -318,7 +318,7 @@ impl RunTree {
     }
 
     /// Returns the number of steps on the current branch, including those ahead.
-    pub fn length_including_undone(&self) -> u32 {
+    pub fn length_including_steps_ahead(&self) -> u32 {
         self.step_number_of(self.branch_end())
     }
 
@@ -329,7 +329,7 @@ impl RunTree {
 
     /// Returns how many times [`Self::forward`] can advance.
     pub fn steps_ahead(&self) -> u32 {
-        self.length_including_undone() - self.step_number()
+        self.length_including_steps_ahead() - self.step_number()
     }
 
     /// Returns step `number` of the current branch. The first step is number 1.

@@ -21,7 +21,7 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
     run.clock()?.next_action(run.world())
 }
 
-/// Returns the next step of the default schedule, ignoring any undone steps that could be redone.
+/// Returns the next step of the default schedule, ignoring any steps recorded after this one.
 ///
 /// Messages are delivered in the following order of classes. Within a class the oldest goes first,
 /// so no message overtakes another on its link.

@@ -60,8 +60,7 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
     match process {
         ProcessId::Leader(id) => {
             let leader = world.leader_state(id);
-            // Only an outside observer knows that a command is chosen or that a leader is outdated.
-            // So a view that hides what is chosen also hides the "outdated" badge.
+            // No process sees the moment when a command is chosen or a leader becomes outdated.
             let may_mark_outdated = story.marks_outdated_leaders && view.shows_concept(Chosen);
             if may_mark_outdated && outdated_leaders(world).any(|outdated| outdated.id == id) {
                 node.badge = Some(NodeBadge::Outdated);

@@ -150,7 +150,7 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
 }
 
 fn format_step_position(history: &RunHistory<'_>) -> String {
-    let (step, last) = (history.run.step_number(), history.run.length_including_undone());
+    let (step, last) = (history.run.step_number(), history.run.length_including_steps_ahead());
     let time = history.now.map(|now| format!("{:.2} s  ", now.as_secs_f64())).unwrap_or_default();
     if step == last { format!("{time}step {step}") } else { format!("{time}step {step} of {last}") }
 }

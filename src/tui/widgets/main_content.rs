@@ -193,7 +193,7 @@ pub(super) fn draw_with_grids(
     }
 }
 
-/// Draws the metrics in timed mode, and otherwise the vote grid, after `gap` blank rows.
+/// Draws the metrics in timed mode. Otherwise draws the vote grid, below `gap` blank rows.
 fn draw_votes_or_metrics(scene: &Scene<'_>, area: Rect, gap: u16, buf: &mut Buffer) {
     if let Some(metrics) = TimedRunMetrics::new(&scene.history) {
         metrics.draw_compact(area, buf);

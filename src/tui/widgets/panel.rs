@@ -193,7 +193,8 @@ fn clamp_scroll_and_select_steps(
     rows: u16,
     scroll: &mut isize,
 ) -> RangeInclusive<u32> {
-    let (rows, step_count) = (i64::from(rows), i64::from(history.run.length_including_undone()));
+    let (rows, step_count) =
+        (i64::from(rows), i64::from(history.run.length_including_steps_ahead()));
     let clamp = |last_listed: i64| last_listed.clamp(rows.min(step_count), step_count);
     let last_listed_unscrolled = clamp(i64::from(history.run.step_number()) + rows / 4);
     let last_listed = clamp(last_listed_unscrolled + *scroll as i64);

@@ -49,8 +49,8 @@ fn option_sets() -> Vec<String> {
         "garbage_collection: true",
         "stable: []",
     ];
-    let lost_fields = StableField::MUST_SURVIVE_CRASH.iter().map(|lost| {
-        let kept = StableField::MUST_SURVIVE_CRASH.iter().filter(|field| *field != lost);
+    let lost_fields = StableField::STORED_BY_DEFAULT.iter().map(|lost| {
+        let kept = StableField::STORED_BY_DEFAULT.iter().filter(|field| *field != lost);
         let names: Vec<String> = kept.map(|field| format!("\"{field}\"")).collect();
         format!("stable: [{}]", names.join(", "))
     });

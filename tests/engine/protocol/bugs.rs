@@ -81,7 +81,7 @@ fn scenario(name: &str) -> Scenario {
 fn without_bugs(mut scenario: Scenario) -> Scenario {
     let options = &mut scenario.options;
     options.bugs.clear();
-    options.stable = StableField::MUST_SURVIVE_CRASH.into();
+    options.stable = StableField::STORED_BY_DEFAULT.into();
     options.lower_p2b = OnLowerP2b::Ignore;
     scenario
 }

@@ -29,7 +29,7 @@ fn disabled_action_leaves_the_tree_unchanged() {
     let mut run = run_after("");
     let before = run.world().clone();
     assert_eq!(run.apply(Action::Heal), Err(NotEnabled::NothingToHeal));
-    assert_eq!((run.world(), run.length_including_undone()), (&before, 0));
+    assert_eq!((run.world(), run.length_including_steps_ahead()), (&before, 0));
 }
 
 #[test]
@@ -194,7 +194,7 @@ fn every_state_of_a_random_tree_matches_a_replay_of_its_actions() {
         for node in paths.keys().step_by(50) {
             run.jump(*node);
             assert_matches_replay(&run, &paths);
-            let length = run.length_including_undone();
+            let length = run.length_including_steps_ahead();
             run.jump_to_step(0);
             assert_eq!(run.steps_ahead(), length);
         }

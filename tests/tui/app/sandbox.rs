@@ -85,7 +85,7 @@ fn reset_starts_over_and_keeps_the_old_run() {
     let mut tui = sandbox_after("crash A0; crash A1");
     tui.press("z space");
     assert!(tui.is_up("A0"));
-    assert_eq!(tui.run_tree().length_including_undone(), 1);
+    assert_eq!(tui.run_tree().length_including_steps_ahead(), 1);
     tui.press("j").pick("First branch").shows("A1 crashes");
 }
 
@@ -94,7 +94,7 @@ fn reset_does_not_replay_faults_that_followed_the_same_first_steps() {
     let mut tui = sandbox();
     tui.press("space space c A 0 z space space space");
     assert!(tui.is_up("A0"));
-    assert_eq!(tui.run_tree().length_including_undone(), 3);
+    assert_eq!(tui.run_tree().length_including_steps_ahead(), 3);
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn reset_keeps_the_options_and_bugs() {
         for _ in 0..2 {
             tui.press("space space z").shows("with the same settings");
             assert_eq!(tui.world().context().options, options);
-            assert_eq!(tui.run_tree().length_including_undone(), 1);
+            assert_eq!(tui.run_tree().length_including_steps_ahead(), 1);
         }
     }
 }

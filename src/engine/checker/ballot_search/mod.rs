@@ -294,7 +294,7 @@ fn slot_groups(start: &State, goal: &Goal) -> Option<Vec<Vec<Slot>>> {
 fn bounded_passes(world: &World, slot_groups: &[Vec<Slot>]) -> Vec<Pass> {
     let options = &world.context().options;
     let mut budget = Budget::default();
-    if !StableField::MUST_SURVIVE_CRASH.iter().all(|&field| options.survives_crash(field)) {
+    if !StableField::STORED_BY_DEFAULT.iter().all(|&field| options.survives_crash(field)) {
         let restarts = 1 + world.crashed_machines().count();
         budget = budget.with_limit(ActionKind::Restart, u8::try_from(restarts).ok());
     }

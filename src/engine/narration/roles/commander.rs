@@ -11,7 +11,7 @@ use crate::engine::protocol::{
 };
 
 impl LeaderStepNarrator<'_> {
-    /// Describes the step in which a handler took `branch`. Returns `None` for a minor branch.
+    /// Describes the step that took `branch`, or returns `None` if another branch describes it.
     pub(super) fn describe_commander_branch(
         self,
         branch: CommanderBranch,

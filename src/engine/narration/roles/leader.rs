@@ -54,7 +54,7 @@ pub(super) struct LeaderStepNarrator<'a> {
 }
 
 impl<'a> LeaderStepNarrator<'a> {
-    /// Describes the step in which a handler took `branch`. Returns `None` for a minor branch.
+    /// Describes the step that took `branch`, or returns `None` if another branch describes it.
     fn describe_leader_branch(self, branch: LeaderBranch) -> Option<StepDescription> {
         let is_timeout = matches!(self.step.action, Action::Timeout(_));
         Some(match branch {

@@ -61,7 +61,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         Self { view, step, id, proposed, performed, after: step.after.world.replica_state(id) }
     }
 
-    /// Describes the step in which a handler took `branch`. Returns `None` for a minor branch.
+    /// Describes the step that took `branch`, or returns `None` if another branch describes it.
     fn describe_branch(&self, branch: ReplicaBranch) -> Option<StepDescription> {
         Some(match branch {
             ReplicaBranch::RequestAlreadyQueued { command } if self.proposed.is_empty() => {

@@ -12,7 +12,7 @@ use crate::engine::protocol::{
 use crate::engine::wording::format_count;
 
 impl LeaderStepNarrator<'_> {
-    /// Describes the step in which a handler took `branch`. Returns `None` for a minor branch.
+    /// Describes the step that took `branch`, or returns `None` if another branch describes it.
     pub(super) fn describe_scout_branch(self, branch: ScoutBranch) -> Option<StepDescription> {
         let (from, ballot_num) = self.step.delivered_reply()?;
         Some(match branch {

@@ -450,13 +450,12 @@ impl World {
         correct_events != events || !correct_world.processes().eq(after.processes())
     }
 
-    /// Returns a copy with no bugs, stable storage for all that safety requires, and intersecting
-    /// quorums.
+    /// Returns a copy with no bugs, the default fields in stable storage, and intersecting quorums.
     pub(crate) fn with_correct_paxos_options(&self) -> Self {
         let mut world = self.clone();
         let context = Arc::make_mut(&mut world.context);
         context.options.bugs.clear();
-        context.options.stable.extend(StableField::MUST_SURVIVE_CRASH);
+        context.options.stable.extend(StableField::STORED_BY_DEFAULT);
         // The quorums don't intersect, so fall back to majorities.
         if !context.is_correct_paxos() {
             (context.options.phase1_quorum, context.options.phase2_quorum) = (None, None);

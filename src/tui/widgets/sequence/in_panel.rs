@@ -110,7 +110,7 @@ pub(crate) fn step_number_span(run: &RunTree, number: u32) -> Span<'static> {
 }
 
 fn step_number_width(run: &RunTree) -> usize {
-    run.length_including_undone().to_string().len().max(2)
+    run.length_including_steps_ahead().to_string().len().max(2)
 }
 
 /// The columns to the left of the lifelines: the step's number and, if any step is timed, its time

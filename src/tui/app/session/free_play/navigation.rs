@@ -72,7 +72,7 @@ pub(crate) fn handle_move(
 
 /// Goes to the `step` that the user has typed.
 pub(crate) fn go_to_step(play: &mut FreePlay, step: u32) -> Result<(), InputError> {
-    let last = play.run().length_including_undone();
+    let last = play.run().length_including_steps_ahead();
     if step > last {
         return Err(InputError::NoSuchStep { step, last });
     }
@@ -156,7 +156,7 @@ fn is_timed_run_stuck_for_good(run: &RunTree) -> bool {
         return false;
     };
     if run.steps_ahead() > 0 {
-        // The user has gone back. Replay the recorded steps first, since they are finite.
+        // Take the recorded steps first. Unlike the timers, they come to an end.
         return false;
     }
     let (state, now) = (run.state(), clock.now());

@@ -54,7 +54,7 @@ pub(crate) fn restore(
     if let Some(experiment) = &saved.experiment {
         view.visible = experiment.shows.iter().flat_map(|name| name.parse()).collect();
         view.hidden_messages = experiment.hides.iter().flat_map(|name| name.parse()).collect();
-        let start = experiment.start.min(run.length_including_undone());
+        let start = experiment.start.min(run.length_including_steps_ahead());
         let page =
             experiment.origin.as_ref().and_then(|frame| find_page_origin(frame, start, library));
         origin = page.unwrap_or(Origin::Generated {

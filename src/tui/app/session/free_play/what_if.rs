@@ -25,7 +25,7 @@ pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<Free
     let mut what_if = free_play_on_replay(play, &replay);
     what_if.apply_plan(&replay.plan)?;
     options::apply(&mut what_if, values)?;
-    let is_empty_sandbox = play.run().length_including_undone() == 0 && !play.is_experiment();
+    let is_empty_sandbox = play.run().length_including_steps_ahead() == 0 && !play.is_experiment();
     if !is_empty_sandbox {
         what_if.set_caption(&what_if_caption::describe_difference(
             play.view(),

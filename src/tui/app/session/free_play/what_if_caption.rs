@@ -22,7 +22,7 @@ pub(super) fn describe_difference(
         sentences.extend(missing_quorum);
         sentences.extend(describe_chosen_difference(view, original, &replay.run));
         sentences.extend(describe_cost_difference(view, original, &replay.run));
-        if !replay.reaches_step(original.length_including_undone()) {
+        if !replay.reaches_step(original.length_including_steps_ahead()) {
             sentences.push("Not all of the steps ahead carry over.".to_owned());
         }
     } else {
