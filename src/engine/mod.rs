@@ -1,4 +1,5 @@
-//! The engine: PMMC, a simulator that runs it one step at a time, and tools to explore its runs.
+//! The engine: the protocol of *Paxos Made Moderately Complex* (PMMC), a simulator that runs it one
+//! step at a time, and tools to explore its runs.
 //!
 //! It draws nothing and does no I/O. Start with [`protocol`] to read the algorithm, [`sim`] to run
 //! a cluster, or [`checker`] to search for a counterexample.

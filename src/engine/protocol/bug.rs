@@ -191,8 +191,9 @@ bugs! {
         violates: [AcceptsOnlyPromised],
         counterexample: "accept_lower.ron",
     }
-    // This bug breaks agreement only with the option `state_reduction`: the acceptor can still vote
-    // in its old, lower ballot, and that vote then replaces the vote in the higher ballot.
+    // This bug breaks agreement only with the option `state_reduction`, which keeps just the latest
+    // vote for each slot. The acceptor can still vote in its old, lower ballot, and that vote then
+    // replaces the vote in the higher ballot.
     AcceptNoRaise in Acceptors {
         title: "A vote doesn't raise ballot_num",
         help: "An acceptor accepts a higher ballot without adopting it.",
@@ -308,8 +309,8 @@ impl Bug {
     }
 }
 
-/// Bugs with a similar cause and the same harm. A group is displayed as its heading in the bug
-/// menu, which lists the groups in this order.
+/// Bugs with a similar cause and the same harm. The bug menu lists the groups in this order, and
+/// uses their `Display` text as headings.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Display)]
 pub enum BugGroup {
     /// A crash erases state that Paxos relies on.

@@ -28,8 +28,8 @@ impl<K: Ord, V> SharedMap<K, V> {
         self.0.get_max().map(|(key, value)| (key, value))
     }
 
-    /// Returns the keys that were added, removed or given another value since `earlier`. Skips the
-    /// memory that both maps share.
+    /// Returns the keys that were added, removed or given another value since `earlier`. This is
+    /// fast for a modified clone, because shared memory is not compared.
     pub fn keys_changed_since<'a>(&'a self, earlier: &'a Self) -> impl Iterator<Item = &'a K>
     where
         V: PartialEq,
@@ -121,7 +121,8 @@ impl<T: Ord> SharedSet<T> {
         self.0.get_max()
     }
 
-    /// Returns the elements that are not in `other`, in order. Skips the memory that both share.
+    /// Returns the elements that are not in `other`, in order. This is fast for a modified clone,
+    /// because shared memory is not compared.
     pub fn difference<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a T> {
         self.0.diff(&other.0).filter_map(|change| match change {
             ordset::DiffItem::Remove(value) => Some(value),
@@ -177,7 +178,8 @@ impl<T: Ord + Hash> Hash for SharedSet<T> {
 
 impl<T: Ord> Ord for SharedSet<T> {
     fn cmp(&self, other: &Self) -> Ordering {
-        // A shortcut for clones, which are compared whenever a `p1b` is looked up in the network.
+        // Looking up a `p1b` in the network compares its set of pvalues with a clone of that set.
+        // They share their memory, so there is no need to compare the elements.
         if self.0.ptr_eq(&other.0) {
             return Ordering::Equal;
         }

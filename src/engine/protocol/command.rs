@@ -47,8 +47,8 @@ impl fmt::Display for CommandId {
     }
 }
 
-/// A command. Together with its [`CommandId`], it is the paper's triple `⟨κ, cid, op⟩`. Two
-/// requests for the same operation are different commands.
+/// A command. Together with its [`CommandId`], it is the paper's triple `⟨κ, cid, op⟩`. Submitting
+/// `put k1 v1` twice creates two commands, but resending a request creates none.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Command {
     /// The client that receives the response. `None` if the cluster has no clients.
@@ -88,8 +88,8 @@ pub enum Op {
     },
     /// Does nothing, but occupies a slot.
     Noop,
-    /// If decided in slot `s`, replaces the acceptors from slot `s + WINDOW` on. Their number may
-    /// change. The application state is unchanged.
+    /// If decided in slot `s`, replaces the acceptors from slot `s + WINDOW` on. The new set may be
+    /// larger or smaller. The application state is unchanged.
     Reconfigure(BTreeSet<AcceptorId>),
 }
 

@@ -8,14 +8,13 @@ use serde::{Deserialize, Serialize};
 /// The maximum length of a name. It is small because every copy of a command's id holds the name.
 const MAX_BYTES: usize = 14;
 
-/// The word with which each [`Op`](super::Op) begins. None of them can name a command.
+/// The names of the [operations](super::Op). A command can't have one of these as its name.
 pub const OPERATION_NAMES: [&str; 5] = ["put", "get", "append", "noop", "reconfigure"];
 
 /// The words that have a meaning in a lesson's assertion or in a query to the model checker.
 const KEYWORDS: [&str; 7] = ["none", "nothing", "null", "nil", "accepted", "and", "has"];
 
-/// The name by which the screen, typed actions and files refer to a command: one short,
-/// case-sensitive word.
+/// One short, case-sensitive word that identifies a command on screen, in actions and in files.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct CommandName([u8; MAX_BYTES]);
@@ -23,7 +22,7 @@ pub struct CommandName([u8; MAX_BYTES]);
 /// The reason why a word can't be a [`CommandName`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum InvalidCommandName {
-    /// It is empty, or contains a space or punctuation.
+    /// It has no letter or digit, or has a character other than letters, digits, `_`, `-` and `'`.
     #[error("a command's name is one word of letters and digits, such as `A` or `v1`")]
     NotAWord,
     /// It is longer than 14 bytes.

@@ -15,7 +15,8 @@ use std::fmt;
 use super::ballot::Slot;
 use super::command::CommandId;
 
-/// Identifies the set of acceptors that decides a range of slots. Later ones compare greater.
+/// Identifies the set of acceptors that decides a range of slots. Configurations are ordered by
+/// their first slot.
 ///
 /// [`super::ProtocolContext::acceptors_of`] returns the members.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]

@@ -35,7 +35,7 @@ pub struct ProtocolContext {
     ids_by_name: imbl::OrdMap<CommandName, CommandId>,
     /// The names to give to new commands before falling back on the letters `A`, `B`, …
     preferred_names: imbl::Vector<CommandName>,
-    /// The index of the first letter that is still free: 0 for `A`, 26 for `AA`.
+    /// The index of the first free name in the sequence `A`, `B`, …, `Z`, `AA`, …
     next_letter_index: u32,
     reconfigurations: Vec<CommandId>,
 }
@@ -136,7 +136,7 @@ impl ProtocolContext {
         self.commands.get(id.index())
     }
 
-    /// Returns the acceptors that command `id` names, or `None` if it is not a reconfiguration.
+    /// Returns the new set of acceptors if `id` is a reconfiguration, or else `None`.
     pub fn reconfiguration_acceptors(&self, id: CommandId) -> Option<&BTreeSet<AcceptorId>> {
         match &self.command(id)?.op {
             Op::Reconfigure(acceptors) => Some(acceptors),
@@ -157,8 +157,8 @@ impl ProtocolContext {
 
     /// Returns an empty tally of the quorum that `phase` needs in `configuration`.
     ///
-    /// The quorum is a majority unless an option sets another size, as in Flexible Paxos. It
-    /// ignores bugs; [`Self::quorum_subject_to_bugs`] applies them.
+    /// The quorum is a majority unless an option sets another size, as in Flexible Paxos. For the
+    /// effect of injected bugs, see [`Self::quorum_subject_to_bugs`].
     pub fn quorum(&self, phase: Phase, configuration: Configuration) -> QuorumTally {
         let members = self.acceptors_of(configuration);
         let size = match phase {
@@ -171,8 +171,10 @@ impl ProtocolContext {
         }
     }
 
-    /// `⟨slot_in − WINDOW, ⟨·, ·, op⟩⟩ ∈ decisions ∧ isreconfig(op)`: returns the configuration
-    /// that `command` installs when it is decided in `slot`, if it is a reconfiguration.
+    /// Returns the configuration that `command` installs when it is decided in `slot`, or `None` if
+    /// it is not a reconfiguration.
+    ///
+    /// In the paper's Figure 1: `⟨slot_in − WINDOW, ⟨·, ·, op⟩⟩ ∈ decisions ∧ isreconfig(op)`.
     pub(crate) fn configuration_installed_by(
         &self,
         slot: Slot,
@@ -185,8 +187,8 @@ impl ProtocolContext {
         })
     }
 
-    /// Returns `true` if no bug is enabled, stable storage has all its default fields, and quorums
-    /// intersect.
+    /// Returns `true` if no bug is enabled, every field that Paxos needs after a crash is in stable
+    /// storage, and quorums intersect.
     pub fn is_correct_paxos(&self) -> bool {
         !self.options.has_bug_or_unsafe_storage() && self.quorums_intersect()
     }
@@ -200,8 +202,9 @@ impl ProtocolContext {
     }
 }
 
-// The parameters that a bug can change. Most bugs wrap a handler (see `interceptors.rs`), but that
-// won't do here: the code that picks the next step or draws the screen needs these values too.
+// The parameters that an injected bug can change. Most bugs are implemented as wrappers around a
+// handler, in `interceptors.rs`. These are here because the code that picks the next step or draws
+// the screen needs the changed values too.
 impl ProtocolContext {
     /// Returns the quorum that a leader actually waits for, which a bug can make differ from
     /// [`Self::quorum`].
@@ -306,7 +309,8 @@ impl Cluster {
     /// Returns the highest slot that a majority of the replicas has reached. `slot_outs` may omit
     /// some replicas; with fewer than a majority, the result is slot 0.
     ///
-    /// Section 4.2 waits for `f + 1` of `2f + 1` replicas. With only two, a majority is both.
+    /// Lower slots may be garbage collected. Section 4.2 allows that once `f + 1` of `2f + 1`
+    /// replicas have performed them. If there are only two replicas, both must have.
     pub fn majority_slot_out(&self, slot_outs: impl Iterator<Item = Slot>) -> Slot {
         let mut slot_outs: Vec<Slot> = slot_outs.collect();
         slot_outs.sort_unstable();

@@ -1,11 +1,12 @@
-//! A replica's `decisions`, which Figure 1 of the PMMC paper searches both by slot and by command.
+//! A replica's `decisions` (Figure 1 of the PMMC paper), indexed both by slot and by command.
 
 use std::hash::{Hash, Hasher};
 use std::ops::Deref;
 
 use super::{CommandId, SharedMap, SharedSet, Slot};
 
-/// A set of pairs `⟨slot, command⟩` with at most one command per slot. Read it like a map by slot.
+/// A set of pairs `⟨slot, command⟩` with at most one command per slot. It dereferences to a map
+/// from slot to command.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Decisions {
     by_slot: SharedMap<Slot, CommandId>,

@@ -1,6 +1,6 @@
-//! The trace that handlers leave, so that a step can be checked and explained. A *branch* is one
-//! case in a handler, such as "the acceptor rejects the `p1a`". Figures and sections are those of
-//! the PMMC paper.
+//! Handlers record which branches they take, so that a step can be checked and explained. A
+//! *branch* is one case in a handler, such as "the acceptor rejects the `p1a`". Figures and
+//! sections are those of the PMMC paper.
 
 use strum::{IntoStaticStr, VariantNames};
 
@@ -15,8 +15,8 @@ macro_rules! define_handler_branch {
     ($($role:ident($branch:ident)),*) => {
         /// A branch of a handler that ran.
         ///
-        /// A record says which way a handler went, but not why: a bug may have falsified the
-        /// handler's input. The true values are in the delivered message and in the state before
+        /// It says which way the handler went, but not why: an injected bug may have altered the
+        /// handler's input. For the true values, read the delivered message and the state before
         /// the step.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum HandlerBranch {
@@ -87,12 +87,12 @@ pub enum ReplicaBranch {
         /// The command.
         command: CommandId,
     },
-    /// A replica responds to a repeated request from its stored results.
+    /// A replica receives a request that it has already performed, and resends the stored result.
     RequestAlreadyPerformed {
         /// The requested command.
         command: CommandId,
     },
-    /// A replica responds to a `get` from its own state. Only a bug does this.
+    /// A replica answers a `get` at once, without proposing it. Only an injected bug does this.
     LocalRead {
         /// The requested command.
         command: CommandId,
@@ -149,7 +149,7 @@ pub enum ReplicaBranch {
         /// The command that the replica proposed.
         proposed: CommandId,
     },
-    /// A replica is asked for a decision by another replica.
+    /// A replica receives a `learn` message, in which another replica asks for a decision.
     Learn {
         /// The slot asked about.
         slot: Slot,
@@ -167,7 +167,8 @@ pub enum LeaderBranch {
         /// The new ballot.
         ballot: Ballot,
     },
-    /// A leader starts phase 1 for its current ballot in another configuration (set of acceptors).
+    /// A leader spawns another scout for its current ballot, to get it adopted by another
+    /// configuration (set of acceptors).
     ScoutConfiguration {
         /// The leader's ballot.
         ballot: Ballot,
@@ -224,8 +225,8 @@ pub enum LeaderBranch {
         /// The configuration that had already adopted the ballot.
         configuration: Configuration,
     },
-    /// A leader was active, and has been preempted. It ignores a late `adopted` for the same ballot
-    /// from another configuration.
+    /// A leader ignores another configuration's late `adopted`, because it was already active in
+    /// that ballot and has since been preempted.
     AdoptedAfterSteppingDown,
     /// A leader becomes passive because of a higher ballot.
     Preempted {
@@ -237,19 +238,19 @@ pub enum LeaderBranch {
         /// The ballot in the message.
         by: Option<Ballot>,
     },
-    /// A leader pings the leader that it monitors.
+    /// A leader pings another leader, usually the one that preempted it.
     PingSent {
-        /// The ballot of the monitored leader.
+        /// The ballot of the pinged leader.
         rival: Ballot,
     },
-    /// A leader receives a replica's request for a decision.
+    /// A leader receives a `learn` message, in which a replica asks for a decision.
     Learn {
         /// The slot in question.
         slot: Slot,
         /// The decision, if one of the leader's commanders reached it. The leader sends it back.
         known: Option<CommandId>,
     },
-    /// A leader ignores a ping, because it has begun no election since it started.
+    /// A leader ignores a ping, because it has not run an election since it last booted.
     PingIgnored,
     /// A leader replies to a ping.
     PingAnswered,
@@ -257,7 +258,7 @@ pub enum LeaderBranch {
     PongReceived {
         /// The ballot in the pong.
         ballot: Ballot,
-        /// The ballot of the rival that the pong's receiver monitors now, if any.
+        /// The ballot that preempted this leader, if any. It may have changed since the ping.
         rival: Option<Ballot>,
     },
 }
@@ -344,7 +345,8 @@ pub enum AcceptorBranch {
         /// The accepted pvalue.
         pvalue: PValue,
     },
-    /// An acceptor discards a pvalue because it has accepted a later one for the same slot.
+    /// An acceptor discards a pvalue because it has since accepted another for the same slot (state
+    /// reduction, section 4.1).
     PValueDiscarded {
         /// The discarded pvalue.
         pvalue: PValue,

@@ -4,6 +4,9 @@
 //! correct handler. It can tamper with the message or the state, call [`Delivery::proceed`], and
 //! then tamper with the result. If several bugs are enabled, a message passes through them in the
 //! order of the variants of [`Bug`].
+//!
+//! The `request` field of a `p1b` or `p2b` says what it replies to: the ballot of the `p1a`, or the
+//! pvalue of the `p2a`.
 
 use std::collections::btree_set;
 
@@ -150,7 +153,8 @@ fn promise_forgets(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
 }
 
 /// After a promise, moves each slot's latest vote to the promised ballot, as if one variable held
-/// both the promised and the accepted ballot. This `p1b` is still correct, but the next is not.
+/// both the promised and the accepted ballot. The reply to this `p1a` has already been sent, so
+/// only later replies report the wrong ballots.
 fn restamp_votes(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     let old_ballot_num = acceptor.ballot_num;
     delivery.proceed(acceptor);
@@ -170,7 +174,7 @@ fn hide_accepted(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     }
 }
 
-/// Removes `gc_slot` from the `p1b`, so that the collected slots look unused.
+/// Removes `gc_slot` from the `p1b`, so that garbage-collected slots look as if they had no votes.
 fn hide_gc_slot(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     delivery.proceed(acceptor);
     if let Some((_, Message::P1b { gc_slot, .. })) = delivery.output.sent.last_mut() {
@@ -189,7 +193,7 @@ fn keep_first_accepted(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     delivery.proceed(acceptor);
 }
 
-/// Handles a `p2a` from a lower ballot as if the acceptor had adopted that ballot.
+/// Lowers `ballot_num` just long enough to accept a `p2a` from a lower ballot.
 fn accept_lower(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     match delivery.message {
         Message::P2a { pvalue } if Some(pvalue.ballot) < acceptor.ballot_num => {
@@ -199,7 +203,7 @@ fn accept_lower(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     }
 }
 
-/// Handles a `p2a` from a higher ballot as if the acceptor had adopted that ballot.
+/// Raises `ballot_num` just long enough to accept a `p2a` from a higher ballot.
 fn accept_no_raise(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     match delivery.message {
         Message::P2a { pvalue } if Some(pvalue.ballot) > acceptor.ballot_num => {
@@ -240,7 +244,8 @@ fn newest_log(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     delivery.proceed(leader);
 }
 
-/// Reduces a `p1b` to the lowest pvalue of each slot that the scout has not yet heard about.
+/// Lets the scout keep only the first pvalue that it hears of for each slot. If one `p1b` has
+/// several for a slot, the one with the lowest ballot counts as the first.
 fn pmax_first(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     if let Some((scout, report)) = scout_and_report(leader, delivery) {
         *report = pmin(report);
@@ -339,8 +344,8 @@ fn overwrite_proposal(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     delivery.proceed(leader);
 }
 
-/// If a preemption starts an election, puts the id of leader 0 in the new ballot.
-/// [`start_next_election`] does so for other elections.
+/// Makes every leader put id 0 in its new ballots, so that two leaders can pick the same ballot.
+/// This covers the elections that a preemption starts, and [`start_next_election`] covers others.
 fn no_tiebreak(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     match delivery.message {
         Message::Preempted { .. } => as_leader_0(leader, |leader| delivery.proceed(leader)),

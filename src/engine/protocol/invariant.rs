@@ -84,7 +84,8 @@ invariants! {
 }
 
 impl Invariant {
-    /// Returns the code, or `None` for a D code, which the paper doesn't have.
+    /// Returns the paper's label for this invariant, which is also its [code](Self::code). Returns
+    /// `None` for the derived invariants (`D1`, `D2`, …), which the paper doesn't have.
     pub fn label_in_paper(self) -> Option<&'static str> {
         Some(self.code()).filter(|code| !code.starts_with('D'))
     }

@@ -10,9 +10,9 @@ use super::configuration::Configuration;
 
 /// A protocol message. The sender and recipient are not part of it.
 ///
-/// Scouts and commanders have no addresses of their own here, so `p1b` and `p2b` have a field that
-/// the paper's do not: `request` echoes the `p1a` or `p2a`, which identifies the scout or
-/// commander.
+/// Unlike in the paper, scouts and commanders share their leader's address. So `p1b` and `p2b` have
+/// an extra field, `request`, which echoes the `p1a` or `p2a`. The leader uses it to pass the reply
+/// to the right scout or commander.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, EnumDiscriminants)]
 #[strum_discriminants(
     name(MessageKind),
@@ -45,7 +45,7 @@ pub enum Message {
         /// of its leaders serves only one set.
         configuration: Configuration,
     },
-    /// From a commander, or a process replying to `learn`, to a replica: a slot has been decided.
+    /// From a commander to a replica: a slot has been decided. It is also the reply to `learn`.
     Decision {
         /// The decided slot.
         slot: Slot,
@@ -78,7 +78,7 @@ pub enum Message {
         ballot_num: Option<Ballot>,
         /// The pvalues that the acceptor has accepted.
         accepted: SharedSet<PValue>,
-        /// The acceptor has discarded the pvalues of all earlier slots (section 4.2).
+        /// The slot below which the acceptor has discarded all pvalues (section 4.2).
         gc_slot: Slot,
         /// The ballot of the `p1a`.
         request: Ballot,
@@ -107,15 +107,16 @@ pub enum Message {
     },
     /// From a scout or commander to its leader: an acceptor has adopted another ballot.
     Preempted {
-        /// The acceptor's ballot. It can be `None` only under [`super::OnLowerP2b::Exit`].
+        /// The acceptor's ballot. It can be `None` (⊥) only if commanders also give up on seeing a
+        /// lower ballot: see [`super::OnLowerP2b::Exit`].
         ballot: Option<Ballot>,
     },
-    /// From a replica to a leader: all earlier slots have been performed (section 4.2).
+    /// From a replica to a leader: the slots below `slot_out` have been performed (section 4.2).
     Progress {
         /// The replica's `slot_out`.
         slot_out: Slot,
     },
-    /// From a leader to an acceptor: discard the pvalues of all earlier slots (section 4.2).
+    /// From a leader to an acceptor: discard the pvalues of slots below `gc_slot` (section 4.2).
     Collect {
         /// The slot that a majority of the replicas has reached.
         gc_slot: Slot,
@@ -220,7 +221,7 @@ impl Message {
     }
 
     /// Returns `true` if this is an acceptor's reply with a ballot other than that of the request.
-    /// The ballot is lower if a `p2a` has overtaken its `p1a`.
+    /// The acceptor's ballot is usually higher, but can be lower if a `p2a` overtakes its `p1a`.
     pub fn is_rejection(&self) -> bool {
         matches!(self, Self::P1b { .. } | Self::P2b { .. })
             && self.ballot() != self.request_ballot()

@@ -46,17 +46,18 @@
 //! clock or randomness here; the caller decides which message is delivered next. Scouts and
 //! commanders are part of their leader, which passes them their replies.
 //!
-//! Each of the five figures has a file, which begins with the role's state and the figure's
-//! handlers. Their comments quote the paper, and point out where the code departs from it. The rest
-//! of the file is what the paper leaves to prose or to the reader, such as retransmission, failure
-//! detection and garbage collection. That is more than half of `replica.rs` and of `leader.rs`. The
-//! leader's part in reconfiguration is in `leader/reconfiguration.rs`.
+//! Each of the five figures has a file in `roles/`, which begins with the role's state and the
+//! figure's handlers. Their comments quote the paper, and point out where the code departs from it.
+//! The rest of the file is what the paper leaves to prose or to the reader, such as retransmission,
+//! failure detection and garbage collection. That is more than half of `replica.rs` and of
+//! `leader.rs`. The leader's part in reconfiguration is in `leader/reconfiguration.rs`.
 //!
 //! [`ProtocolOptions`] selects between variants of the protocol and can enable deliberate [`Bug`]s.
 //! The handlers are always correct: a bug wraps a handler from outside, in `interceptors.rs`, or
-//! changes a parameter. [`Role::handle`] therefore bypasses most bugs; run them in the simulator.
+//! changes a parameter. Calling [`Role::handle`] directly therefore bypasses most bugs. To see a
+//! bug at work, use the simulator.
 //!
-//! Invariants D1 to D12 are not numbered in the paper; we have derived them from it.
+//! [`Invariant`] also lists D1 to D12, which we have derived from the paper and numbered ourselves.
 
 mod ballot;
 mod bug;

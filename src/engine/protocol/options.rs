@@ -2,7 +2,7 @@
 //! storage and deliberate bugs.
 //!
 //! The doc comments inside `options!` and `choices!` are also the help that users see, for example
-//! in `paxoscope formats`. An option with named values automatically appears in the options menu
+//! in `paxoscope formats`. An enum or `bool` option automatically appears in the options menu
 //! and the `option` action. To let a numeric or set-valued option change during a run, add a
 //! variant to [`OptionChange`](crate::engine::sim::OptionChange).
 
@@ -185,6 +185,7 @@ macro_rules! choices {
     )+};
 }
 
+// These imports let the macros be used above their definitions.
 use choices;
 use options;
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// Declares the id type of one role: a zero-based index, written after the role's letter.
+/// Declares the id type of one role: a zero-based index, displayed with a letter, as in `A0`.
 macro_rules! process_id {
     ($(#[$doc:meta])* $name:ident = $letter:literal $(, ProcessId::$variant:ident)?) => {
         $(#[$doc])*

@@ -83,14 +83,14 @@ impl QuorumTally {
         Self::new(members, members.count() / 2 + 1)
     }
 
-    /// Returns the tally after exactly `acceptors` have replied. Only members count.
+    /// Returns this tally with its replies replaced by `acceptors`. Non-members are ignored.
     #[must_use]
     pub const fn with_replies(mut self, acceptors: AcceptorSet) -> Self {
         self.replies = AcceptorSet(self.members.0 & acceptors.0);
         self
     }
 
-    /// Returns the tally in which `has_replied` says which members have replied.
+    /// Like [`Self::with_replies`], with the members for which `has_replied` returns `true`.
     #[must_use]
     pub fn with_replies_where(self, has_replied: impl Fn(AcceptorId) -> bool) -> Self {
         self.with_replies(self.members.filter(has_replied))
@@ -112,7 +112,7 @@ impl QuorumTally {
         self.size
     }
 
-    /// Returns how many members need not reply. For a majority of `2f + 1`, that is `f`.
+    /// Returns how many members need not reply: 2 if the quorum is 3 of 5.
     pub const fn spare_member_count(self) -> usize {
         self.members.count().saturating_sub(self.size)
     }

@@ -26,16 +26,20 @@ use strum::{Display, EnumString, IntoStaticStr, VariantArray, VariantNames};
 )]
 #[serde(into = "&str")]
 pub enum StableField {
-    /// An acceptor's `ballot_num`. Losing it violates invariant A1.
+    /// An acceptor's `ballot_num`. Losing it violates invariant A1: an acceptor adopts only
+    /// increasing ballots.
     #[strum(serialize = "acceptor.ballot_num")]
     AcceptorBallotNum,
-    /// An acceptor's `accepted`, together with its `gc_slot`. Losing it violates invariant A3.
+    /// An acceptor's `accepted`, together with its `gc_slot`. Losing it violates invariant A3: an
+    /// acceptor keeps the pvalues that it has accepted.
     #[strum(serialize = "acceptor.accepted")]
     AcceptorAccepted,
-    /// A leader's `ballot_num`. Losing it lets the leader reuse a ballot, violating invariant C1.
+    /// A leader's `ballot_num`. Losing it lets the leader reuse a ballot, violating invariant C1: a
+    /// ballot has at most one command and one commander per slot.
     #[strum(serialize = "leader.ballot_num")]
     LeaderBallotNum,
-    /// A replica's `decisions`. Losing it while `slot_out` survives violates invariant R2.
+    /// A replica's `decisions`. Losing it while `slot_out` survives violates invariant R2: a
+    /// replica has the decision of every slot below `slot_out`.
     #[strum(serialize = "replica.decisions")]
     ReplicaDecisions,
     /// A replica's application state, together with its `log`.
@@ -44,7 +48,7 @@ pub enum StableField {
     /// A replica's `slot_out`.
     #[strum(serialize = "replica.slot_out")]
     ReplicaSlotOut,
-    /// A replica's `results`.
+    /// A replica's `results`, from which it answers a repeated request.
     #[strum(serialize = "replica.results")]
     ReplicaResults,
     /// A replica's `proposals`, together with its `slot_in`. Safety does not require it.

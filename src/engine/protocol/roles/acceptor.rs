@@ -12,7 +12,7 @@ pub struct Acceptor {
     pub ballot_num: Option<Ballot>,
     /// The pvalues accepted so far. Figure 4 never removes one (invariant A3).
     pub accepted: SharedSet<PValue>,
-    /// Not in Figure 4: the pvalues of all earlier slots have been garbage collected.
+    /// Not in Figure 4: the pvalues of all slots below this one have been garbage collected.
     pub gc_slot: Slot,
 }
 
@@ -42,7 +42,7 @@ impl Acceptor {
         pvalue: PValue,
         output: &mut HandlerOutput,
     ) {
-        // Not in Figure 4: in this variant, a `p2a` also does the work of a `p1a`.
+        // Not in Figure 4: with this option, a `p2a` with a higher ballot also acts as its `p1a`.
         if ctx.options.p2a == P2aRule::AtLeast {
             self.ballot_num = self.ballot_num.max(Some(pvalue.ballot));
         }
@@ -95,7 +95,7 @@ impl Acceptor {
             self.accepted.remove(&vote);
             output.record_branch(GarbageCollectionBranch::VoteNotKept);
         } else if ctx.options.state_reduction {
-            self.discard_earlier_pvalues(vote, output);
+            self.discard_superseded_pvalues(vote, output);
         }
     }
 
@@ -108,12 +108,12 @@ impl Acceptor {
         }
     }
 
-    /// State reduction (section 4.1): keeps only `latest` in its slot. Leaders need nothing else,
-    /// because `pmax` would ignore the pvalues of lower ballots anyway.
-    fn discard_earlier_pvalues(&mut self, latest: PValue, output: &mut HandlerOutput) {
-        let same_slot = self.accepted.range(PValue::range_for_slot(latest.slot)).copied();
-        let earlier: Vec<PValue> = same_slot.filter(|&pvalue| pvalue != latest).collect();
-        for pvalue in earlier {
+    /// State reduction (section 4.1): discards the other pvalues for the slot of `new_vote`.
+    /// Leaders don't need them, because `pmax` would ignore their lower ballots anyway.
+    fn discard_superseded_pvalues(&mut self, new_vote: PValue, output: &mut HandlerOutput) {
+        let same_slot = self.accepted.range(PValue::range_for_slot(new_vote.slot)).copied();
+        let others: Vec<PValue> = same_slot.filter(|&pvalue| pvalue != new_vote).collect();
+        for pvalue in others {
             self.accepted.remove(&pvalue);
             output.record_branch(AcceptorBranch::PValueDiscarded { pvalue });
         }

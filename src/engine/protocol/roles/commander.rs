@@ -58,7 +58,8 @@ impl Commander {
         if ballot_num > Some(pvalue.ballot) {
             output.record_branch(CommanderBranch::P2bPreempted { pvalue });
         } else {
-            // Figure 6a assumes that `b' > b`. But `b'` is lower if the `p2a` overtook the `p1a`.
+            // Figure 6a assumes that a rejection carries a higher ballot. But the paper's acceptor
+            // also rejects a `p2a` that arrives before its `p1a`, and then its ballot is lower.
             output.record_branch(CommanderBranch::P2bLower { pvalue });
             if ctx.options.lower_p2b == OnLowerP2b::Ignore {
                 return ThreadStatus::Running;

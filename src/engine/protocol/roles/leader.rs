@@ -39,13 +39,13 @@ pub struct Leader {
     pub preempted_by: Option<Ballot>,
     /// The decisions that the leader's commanders have sent, kept in case a replica missed one.
     pub decisions: SharedMap<Slot, CommandId>,
-    /// All earlier slots have been garbage collected, and must not be used again.
+    /// The slots below this one have been garbage collected, and must not be used again.
     pub gc_slot: Slot,
     /// The highest `slot_out` that each replica has reported, for garbage collection.
     pub slot_outs: BTreeMap<ReplicaId, Slot>,
-    /// Which *configuration* (set of acceptors) decides each slot, and which have adopted
-    /// `ballot_num`. `None` until a reconfiguration is requested, because tracking this sooner
-    /// would make the model checker tell equivalent states apart.
+    /// The *configuration* (set of acceptors) of each slot, and the configurations that have
+    /// adopted `ballot_num`. `None` until a reconfiguration is requested, because tracking this
+    /// sooner would make the model checker tell equivalent states apart.
     configurations: Option<Box<KnownConfigurations>>,
 }
 
@@ -104,10 +104,10 @@ impl Leader {
             output.record_branch(LeaderBranch::Preempted { by });
             self.active = false;
             self.preempted_by = self.preempted_by.max(Some(by));
-            // Figure 7 always retries at once. Section 3 first waits for the rival to fail, and
-            // keeps `ballot_num` until then. A late `adopted` can then still activate the leader,
-            // which is safe: the acceptors that have adopted the higher ballot reject its
-            // commanders.
+            // In Figure 7, the leader retries at once. In section 3, it first waits for the rival
+            // to fail. A waiting leader keeps its `ballot_num`, so a late `adopted` can still
+            // activate it. That is safe: the acceptors that have adopted the higher ballot reject
+            // its commanders.
             if ctx.options.on_preempted == OnPreempted::Rescout {
                 self.start_next_election(ctx, output);
             }
@@ -244,8 +244,8 @@ impl Role for Leader {
 }
 
 impl Leader {
-    /// The pattern of Figure 7 matches only an `adopted` for the current `ballot_num`. The adoption
-    /// counts only for the slots of the configuration that sent it.
+    /// As in Figure 7, an `adopted` counts only if it is for the current `ballot_num`. It covers
+    /// only the slots of `configuration`, whose acceptors the scout asked.
     fn route_adopted(
         &mut self,
         ctx: &ProtocolContext,
@@ -271,7 +271,8 @@ impl Leader {
     }
 
     /// A `p1b` counts only for the scout that sent the `p1a` for `ballot`. After a reconfiguration,
-    /// that scout may have been replaced by a scout that asks other acceptors.
+    /// that scout may have been replaced by a scout that asks other acceptors. `ballot_num` is the
+    /// acceptor's ballot, as reported in the `p1b`.
     fn route_p1b(
         &mut self,
         ctx: &ProtocolContext,
@@ -331,8 +332,9 @@ impl Leader {
         }
     }
 
-    /// Repeats the `p1a` of an active leader for an acceptor that missed it. That acceptor rejects
-    /// every `p2a` until it adopts the ballot, and the scout that would ask again has exited.
+    /// Repeats the `p1a` of an active leader for an acceptor that missed it, since the scout has
+    /// exited and can't. In Figure 4, an acceptor votes only in the ballot that it has adopted, so
+    /// it rejects this leader's `p2a` messages until it gets the `p1a`.
     pub fn resend_p1a(&self, acceptor: AcceptorId, output: &mut HandlerOutput) {
         let ballot = self.ballot_num;
         output.send(acceptor, Message::P1a { ballot });
@@ -378,8 +380,8 @@ impl Leader {
         self.active || (self.is_scouting() && self.preempted_by.is_none())
     }
 
-    /// Returns `true` if the leader neither leads nor knows a rival, because it has not begun an
-    /// election since it started or restarted.
+    /// Returns `true` if the leader has not begun an election since it started or restarted, and so
+    /// is not active, scouting or preempted.
     pub fn is_idle(&self) -> bool {
         !self.is_active_or_campaigning() && self.preempted_by.is_none()
     }
@@ -398,9 +400,9 @@ impl Leader {
 
     /// Pings the leaders that this one monitors.
     pub fn ping(&self, ctx: &ProtocolContext, output: &mut HandlerOutput) {
-        for rival in self.monitored_ballots(ctx) {
-            output.record_branch(LeaderBranch::PingSent { rival });
-            output.send(rival.leader, Message::Ping { ballot: rival });
+        for ballot in self.monitored_ballots(ctx) {
+            output.record_branch(LeaderBranch::PingSent { rival: ballot });
+            output.send(ballot.leader, Message::Ping { ballot });
         }
     }
 
@@ -426,7 +428,8 @@ impl Leader {
 // In the paper, replicas report their progress to leaders and acceptors alike. Here they report
 // only to leaders, and an active leader tells the acceptors what to collect.
 impl Leader {
-    /// Records a replica's `slot_out`, and collects the slots that a majority has performed.
+    /// Records a replica's `slot_out`, and collects the slots that a majority of the replicas has
+    /// performed.
     fn on_progress(
         &mut self,
         ctx: &ProtocolContext,

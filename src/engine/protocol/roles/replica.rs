@@ -7,7 +7,7 @@ use crate::engine::protocol::{
     Role, SharedList, SharedMap, Slot, StableField,
 };
 
-/// The state of a replica: the variables of Figure 1, and then what we add to them.
+/// The state of a replica. The variables of Figure 1 come first, followed by our own fields.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Replica {
     /// The application state: the paper's `state`.
@@ -61,7 +61,7 @@ impl Replica {
         output: &mut HandlerOutput,
     ) {
         if self.decisions.contains_key(&slot) {
-            // By invariant R1, both decisions have the same command. The simulator checks that.
+            // By invariant R1, `command` equals the stored decision. The simulator checks that.
             output.record_branch(ReplicaBranch::DecisionKnown { slot, command });
         } else {
             self.decisions.insert(slot, command);
@@ -104,7 +104,8 @@ impl Replica {
         command: CommandId,
         output: &mut HandlerOutput,
     ) {
-        // This is Figure 1's test for a reconfiguration in slot `slot_in − WINDOW`.
+        // Figure 1 looks for a reconfiguration in slot `slot_in − WINDOW` before it proposes. Here,
+        // looking up the slot's configuration takes the place of that test.
         if let Some(configuration) = self.configuration_of(ctx, slot) {
             let propose = Message::Propose { slot, command, configuration };
             output.broadcast(ctx.cluster.leaders(), &propose);
@@ -121,12 +122,13 @@ impl Replica {
             // Figure 1 sends no response for a reconfiguration command. We do, so that the client
             // stops retrying.
             self.execute(ctx, command, output);
-            record_reconfiguration(ctx, slot, command, output);
+            record_reconfigure_branch(ctx, slot, command, output);
         }
         self.slot_out = slot.next();
     }
 
-    /// `∃s : s < slot ∧ ⟨s, c⟩ ∈ decisions`: returns the first such `s`.
+    /// Returns the first slot in which `command` was decided, if that is before `slot`. This is
+    /// Figure 1's test `∃s : s < slot ∧ ⟨s, c⟩ ∈ decisions`.
     pub fn earlier_slot_deciding(&self, slot: Slot, command: CommandId) -> Option<Slot> {
         let first = self.decisions.first_slot_of(command)?;
         (first < slot).then_some(first)
@@ -256,11 +258,11 @@ impl Replica {
             && self.proposals.values().any(|&proposed| proposed == command)
     }
 
-    /// Returns `true` if `command`, which has lost its slot, is decided for another slot and need
-    /// not be proposed again.
+    /// Returns `true` if `command` is not proposed again after another command has taken its slot,
+    /// because it is already decided in a different slot.
     ///
-    /// A replica that has missed decisions proposes for slots that were filled long ago. Figure 1
-    /// would then get each of those commands decided twice.
+    /// For example, a lagging replica proposes A for slot 1. It then learns that slot 2 holds A and
+    /// slot 1 holds B. Figure 1 would propose A again, and get it decided twice.
     fn skips_reproposal_of(&self, ctx: &ProtocolContext, command: CommandId) -> bool {
         ctx.options.duplicate_request == OnDuplicateRequest::Answer
             && self.decisions.first_slot_of(command).is_some()
@@ -306,7 +308,7 @@ fn resend_response(
 
 // The replica's part in garbage collection (section 4.2). Its own state is never collected.
 impl Replica {
-    /// Tells the leaders if the replica has moved on from `old_slot_out`.
+    /// Sends `progress` to the leaders if `slot_out` has advanced beyond `old_slot_out`.
     ///
     /// A lost report needs no retransmission, because the next one covers it.
     fn report_progress_since(
@@ -330,7 +332,8 @@ impl Replica {
 impl Replica {
     /// Returns the configurations that the performed commands have installed, in order.
     pub fn installed_configurations(&self, ctx: &ProtocolContext) -> Vec<Configuration> {
-        // A reconfiguration that is decided twice counts only once, so it cannot undo a later one.
+        // If a reconfiguration is decided in two slots, only the first slot counts. Otherwise the
+        // duplicate could undo a reconfiguration that was decided in between.
         let installed_by = |&command: &CommandId| {
             let slot = self.earlier_slot_deciding(self.slot_out, command)?;
             ctx.configuration_installed_by(slot, command)
@@ -355,8 +358,9 @@ impl Replica {
     }
 }
 
-/// Records the configuration that `command` installs when it is performed in `slot`, if any.
-fn record_reconfiguration(
+/// Records [`ReplicaBranch::Reconfigure`] if performing `command` in `slot` installs a
+/// configuration.
+fn record_reconfigure_branch(
     ctx: &ProtocolContext,
     slot: Slot,
     command: CommandId,

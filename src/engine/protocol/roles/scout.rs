@@ -61,8 +61,8 @@ impl Scout {
                 return ThreadStatus::Exited;
             }
         } else if ballot_num > Some(ballot) {
-            // Figure 6b has a plain `else`, because no acceptor replies to a `p1a` with a lower
-            // ballot.
+            // This test is equivalent to the plain `else` of Figure 6b, because a correct acceptor
+            // never replies to a `p1a` with a lower ballot.
             output.record_branch(ScoutBranch::P1bPreempted { ballot });
             output.send(leader, Message::Preempted { ballot: ballot_num });
             return ThreadStatus::Exited;
@@ -70,8 +70,8 @@ impl Scout {
         ThreadStatus::Running
     }
 
-    /// Returns the tally of promises so far. The scout needs a majority of its acceptors, unless
-    /// the run sets another quorum size.
+    /// Returns the scout's progress toward a quorum of promises. A quorum is a majority of its
+    /// acceptors, unless an option or an injected bug changes the size.
     pub fn quorum(&self, ctx: &ProtocolContext) -> QuorumTally {
         ctx.quorum_subject_to_bugs(Phase::One, self.configuration)
             .with_replies_from_all_except(self.waitfor)

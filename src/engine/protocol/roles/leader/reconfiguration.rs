@@ -12,8 +12,8 @@ use crate::engine::protocol::{
 };
 
 impl Leader {
-    /// Starts to keep track of configurations, when the first reconfiguration of a run is
-    /// requested.
+    /// Starts tracking configurations, unless the leader already does. The simulator calls this on
+    /// every leader whenever a reconfiguration command is created.
     ///
     /// All proposals so far must be for slots that this reconfiguration can't affect.
     pub fn track_configurations(&mut self) {
@@ -23,7 +23,7 @@ impl Leader {
         let last_proposal = self.proposals.last_key_value();
         let end = last_proposal.map(|(slot, _)| (Configuration::Initial, slot.next()));
         self.configurations = Some(Box::new(KnownConfigurations {
-            proposed_slot_ends: end.into_iter().collect(),
+            end_slots: end.into_iter().collect(),
             adopted: self.adopted_configurations().collect(),
         }));
     }
@@ -49,8 +49,8 @@ impl Leader {
             .filter(|configuration| known.adopted.contains(configuration))
     }
 
-    /// Returns `true` if the leader lacks the command or the configuration of `slot`. Phase 1 can
-    /// report a command, but only a replica's proposal names the slot's configuration.
+    /// Returns `true` if the leader lacks the command or the configuration of `slot`. It can learn
+    /// the command from a `p1b`, but the configuration only from a replica's proposal.
     pub fn needs_proposal_for(&self, ctx: &ProtocolContext, slot: Slot) -> bool {
         let known = self.configurations.as_ref();
         !self.proposals.contains_key(&slot)
@@ -60,13 +60,13 @@ impl Leader {
     /// Returns the configurations that the leader knows to have adopted `ballot_num`.
     fn adopted_configurations(&self) -> impl Iterator<Item = Configuration> {
         let recorded_adoptions = self.configurations.iter().flat_map(|known| &known.adopted);
-        let has_initial_adopted = self.configurations.is_none() && self.active;
-        recorded_adoptions.copied().chain(has_initial_adopted.then_some(Configuration::Initial))
+        let is_adopted_by_initial = self.configurations.is_none() && self.active;
+        recorded_adoptions.copied().chain(is_adopted_by_initial.then_some(Configuration::Initial))
     }
 
     /// Returns the configurations that proposals have named, earliest first.
     fn learned_configurations(&self) -> impl DoubleEndedIterator<Item = Configuration> {
-        self.configurations.iter().flat_map(|known| known.proposed_slot_ends.keys().copied())
+        self.configurations.iter().flat_map(|known| known.end_slots.keys().copied())
     }
 
     /// Records that no configuration has adopted the new `ballot_num` yet.
@@ -82,27 +82,30 @@ impl Leader {
         &self,
         configuration: Configuration,
     ) -> Option<LeaderBranch> {
-        // Invariant C1: a second `pmax` could change a proposal that already has a commander.
+        // Handling `adopted` again could replace a proposal that already has a commander. Invariant
+        // C1 allows only one commander per ballot and slot.
         if self.adopted_configurations().any(|adopted| adopted == configuration) {
             return Some(LeaderBranch::AdoptedTwice { configuration });
         }
-        // The leader was active in this ballot, and has been preempted. If it became active again,
-        // the proposals that it has since recorded for other configurations would get no
-        // commanders.
+        // The leader was active in this ballot, but has been preempted, and now only stores new
+        // proposals. This `adopted` would reactivate it and spawn commanders only for the slots of
+        // `configuration`. Proposals stored for other configurations would get none.
         if !self.active && self.adopted_configurations().next().is_some() {
             return Some(LeaderBranch::AdoptedAfterSteppingDown);
         }
         None
     }
 
-    /// Returns the slots that may belong to `configuration`, and have not been garbage collected.
+    /// Returns the slots from the start of `configuration` to the start of the next known one,
+    /// without those that have been garbage collected.
     pub(super) fn uncollected_slots_of(&self, configuration: Configuration) -> Range<Slot> {
         let next = self.learned_configurations().find(|&other| other > configuration);
         let end = next.map_or(Slot(u32::MAX), Configuration::first_slot);
         configuration.first_slot().max(self.gc_slot).min(end)..end
     }
 
-    /// Learns from a proposal that `slot` belongs to `configuration`.
+    /// Learns from a proposal that `slot` belongs to `configuration`. Spawns any commanders that
+    /// were waiting for this, and a scout if a new configuration needs phase 1.
     pub(super) fn learn_configuration(
         &mut self,
         ctx: &ProtocolContext,
@@ -158,14 +161,15 @@ impl Leader {
 
 /// The configurations that a leader has learned from proposals.
 ///
-/// A leader must not assume that a configuration extends beyond its highest proposed slot: the next
-/// slot may begin a configuration that the leader has not heard of.
+/// If the highest slot proposed for a configuration is 7, the leader must not assume that slot 8
+/// belongs to it too. Slot 8 may begin a configuration that the leader has not heard of.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub(super) struct KnownConfigurations {
     /// For each configuration, the slot after the highest one proposed for it.
-    proposed_slot_ends: BTreeMap<Configuration, Slot>,
-    /// The configurations that have completed phase 1 of `ballot_num`. A preemption does not clear
-    /// this: a second phase 1 in one ballot could put a second command in a slot (invariant C1).
+    end_slots: BTreeMap<Configuration, Slot>,
+    /// The configurations that have completed phase 1 of `ballot_num`. A new ballot clears the set,
+    /// but a preemption alone does not: repeating phase 1 in the same ballot could put a second
+    /// command in a slot (invariant C1).
     pub(super) adopted: BTreeSet<Configuration>,
 }
 
@@ -193,12 +197,12 @@ impl KnownConfigurations {
     ) -> Range<Slot> {
         let old_end = self.end_of_known_slots(ctx, configuration);
         let new_end = old_end.max(slot.next());
-        self.proposed_slot_ends.insert(configuration, new_end);
+        self.end_slots.insert(configuration, new_end);
         old_end..new_end
     }
 
     fn iter_latest_first(&self) -> impl Iterator<Item = Configuration> {
-        let learned = self.proposed_slot_ends.keys().rev().copied();
+        let learned = self.end_slots.keys().rev().copied();
         learned.chain([Configuration::Initial])
     }
 
@@ -209,7 +213,7 @@ impl KnownConfigurations {
             Configuration::Initial => ctx.options.first_slot.plus(ctx.options.window),
             Configuration::Installed { first_slot, .. } => first_slot,
         };
-        let proposed_end = self.proposed_slot_ends.get(&configuration).copied();
+        let proposed_end = self.end_slots.get(&configuration).copied();
         proposed_end.map_or(minimum_end, |end| end.max(minimum_end))
     }
 }
