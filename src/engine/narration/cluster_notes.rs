@@ -14,9 +14,9 @@ use crate::engine::wording::format_count;
 
 /// Says what a process is waiting for: `L0 needs 1 more vote for slot 2, but A1 and A2 are down.`
 pub(super) fn describe_wait(world: &World, wait: &WaitForReply) -> String {
-    let subject = format!("{} needs {}", wait.waiter, describe_awaited(world, wait));
+    let need = format!("{} needs {}", wait.waiter, describe_awaited(world, wait));
     let obstacle = match &wait.cause {
-        WaitCause::LateOrLost(_) => return format!("{subject}."),
+        WaitCause::LateOrLost(_) => return format!("{need}."),
         WaitCause::AwaitingTakeoverBy(_) => "no leader takes over until a timeout".to_owned(),
         WaitCause::Reproposing(slots) => {
             format!("is still re-proposing {}", format_count(*slots, "old slot", "old slots"))
@@ -25,15 +25,17 @@ pub(super) fn describe_wait(world: &World, wait: &WaitForReply) -> String {
         WaitCause::CommanderExited(leader) => format!("{leader}'s commander has given up on it"),
         WaitCause::AlreadyResponded(replica) => format!("{replica} responds only once"),
     };
-    let is_collected = |slot| world.leaders().iter().any(|leader| slot < leader.state.gc_slot);
-    if matches!(wait.awaited, AwaitedReply::Decision(slot) if is_collected(slot)) {
-        return format!("{subject}, but {obstacle}. The slot has been garbage collected.");
+    let is_garbage_collected =
+        |slot| world.leaders().iter().any(|leader| slot < leader.state.gc_slot);
+    if matches!(wait.awaited, AwaitedReply::Decision(slot) if is_garbage_collected(slot)) {
+        return format!("{need}, but {obstacle}. The slot has been garbage collected.");
     }
-    format!("{subject}, but {obstacle}.")
+    format!("{need}, but {obstacle}.")
 }
 
 fn describe_awaited(world: &World, wait: &WaitForReply) -> String {
-    // Not `ballot.leader`: with the bug `NoTiebreak`, every ballot has the id of `L0`.
+    // The awaited ballot can't identify the leader: with the bug `NoTiebreak`, every ballot has the
+    // id of `L0`.
     let leader = || world.leader_state(LeaderId(wait.waiter.index()));
     let format_missing = |quorum: QuorumTally, noun: &str| match (
         quorum.replies().count(),
@@ -94,12 +96,12 @@ pub(super) fn describe_unreachable(
     }))
 }
 
-/// Says where the next reconfiguration will take effect, if one is proposed and not yet in effect:
+/// Says at which slot a pending reconfiguration will take effect, if there is one:
 /// `Reconfiguration B takes effect at slot 7; the log is at slot 3.`
 pub fn pending_configuration_note(view: &ViewOptions, world: &World) -> Option<String> {
     let (context, replica) = (world.context(), world.most_advanced_replica());
     if let Some(&Configuration::Installed { first_slot, command }) =
-        world.configurations_in_use().get(1)
+        world.current_and_upcoming_configurations().get(1)
     {
         let (name, slot_out) = (view.command_name(command), replica.slot_out);
         return Some(format!(
@@ -123,9 +125,9 @@ pub fn pending_configuration_note(view: &ViewOptions, world: &World) -> Option<S
 /// There are none if the quorums don't intersect, since two leaders can then both be in charge.
 pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
     let is_outdated = |leader: &&Leader| {
-        let is_higher = |id| world.promised_ballot(id) > Some(leader.ballot_num);
-        let higher = world.current_quorum(Phase::One).with_replies_where(is_higher);
-        leader.active && higher.is_reached() && world.context().quorums_intersect()
+        let has_adopted_higher = |id| world.promised_ballot(id) > Some(leader.ballot_num);
+        let tally = world.current_quorum(Phase::One).with_replies_where(has_adopted_higher);
+        leader.active && tally.is_reached() && world.context().quorums_intersect()
     };
     world.leaders().iter().filter(|node| node.up).map(|node| &*node.state).filter(is_outdated)
 }

@@ -42,7 +42,8 @@ pub enum Action {
     /// The network is partitioned. This replaces any earlier partition.
     Partition(Partition),
     /// Messages to and from a machine become slow. In timed mode (with a virtual clock) they take
-    /// longer. Outside timed mode, they are delivered last by default.
+    /// longer. Outside timed mode, the simulator prefers other messages when it picks the next one
+    /// to deliver.
     Slow(Machine),
     /// All cut links are restored, and no machine is slow anymore.
     Heal,
@@ -162,8 +163,8 @@ impl Action {
     /// If this action is a fault that Paxos does not tolerate, returns the closest tolerated
     /// action: a restart instead of a wipe.
     ///
-    /// The model checker's proofs that a state is unreachable assume Paxos's fault model. They must
-    /// hold for every action for which this returns `None`.
+    /// When you add an action, return `None` for it only if it fits Paxos's fault model. The model
+    /// checker relies on that model when it proves that a state is unreachable.
     pub(crate) const fn substitute_if_outside_fault_model(&self) -> Option<Self> {
         match self {
             Self::Wipe(machine) => Some(Self::Restart(*machine)),
@@ -280,7 +281,7 @@ pub enum ActionKind {
     /// An acceptor restarts with an empty disk: `wipe A1`.
     Wipe,
     /// The links between the groups are cut: `partition L0 A0 | L1 A1 A2`. A process in no group
-    /// can still reach all others. `partition A0 A1 > L1` cuts them in one direction only.
+    /// can still reach all others. `partition A0 A1 > L1` cuts links in one direction only.
     Partition,
     /// A process or server becomes slow: `slow A2`.
     Slow,
@@ -366,7 +367,7 @@ impl fmt::Display for OptionChange {
     }
 }
 
-/// The addition or removal of one element of a set.
+/// A change to a set, such as the set of enabled bugs: one element is added or removed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum SetChange<T> {
     /// Adds the element.

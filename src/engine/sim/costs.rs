@@ -20,11 +20,11 @@ use crate::engine::protocol::{
 /// The cost of one command or election.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct MessageCost {
-    /// The number of messages sent between machines. Repeating phase 2 for a slot that was chosen
-    /// in an earlier ballot counts toward the election.
+    /// The number of messages sent between machines. If a new leader repeats phase 2 for a command
+    /// that is already chosen, those messages are charged to its election, not to the command.
     pub messages: u64,
-    /// Message delays from the client's first request to the first response, or from the `p1a` to
-    /// the ballot's adoption. `None` until then.
+    /// The latency in message delays, or `None` while unfinished. A command lasts from the client's
+    /// first request to the first response, and an election from the `p1a` to the adoption.
     pub message_delays_to_complete: Option<u32>,
     /// How many of a command's message delays its proposal spent waiting for an election.
     pub election_delays: u32,
@@ -34,12 +34,12 @@ pub struct MessageCost {
 }
 
 impl MessageCost {
-    /// Ignores a retry: the client has been waiting since its first request.
+    /// Keeps only the first start time, so that a client's retry doesn't restart the count.
     fn record_start_time(&mut self, now: u32) {
         self.started_at.get_or_insert(now);
     }
 
-    fn record_adoption_time(&mut self, now: u32) {
+    fn record_wait_for_election(&mut self, now: u32) {
         if let (None, Some(proposed_at)) = (self.message_delays_to_complete, self.proposed_at) {
             self.election_delays = now.saturating_sub(proposed_at);
         }
@@ -85,7 +85,7 @@ impl RunCosts {
                     self.arrival_times.insert(Arc::new(envelope.clone()), arrival);
                 }
                 Event::Lost(envelope) => _ = self.record_sent(envelope, step, now),
-                Event::Executed { branch, .. } => self.record_start_or_finish(branch, step, now),
+                Event::Executed { branch, .. } => self.record_times(branch, step, now),
             }
         }
     }
@@ -125,7 +125,7 @@ impl RunCosts {
         }
     }
 
-    fn record_start_or_finish(&mut self, branch: &HandlerBranch, step: &Step, now: u32) {
+    fn record_times(&mut self, branch: &HandlerBranch, step: &Step, now: u32) {
         match *branch {
             HandlerBranch::Client(ClientBranch::Request { command }) => {
                 self.command_cost_mut(command).record_start_time(now);
@@ -139,7 +139,7 @@ impl RunCosts {
             HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })
                 if step.handler_branches().any(is_adoption) =>
             {
-                self.command_cost_mut(pvalue.command).record_adoption_time(now);
+                self.command_cost_mut(pvalue.command).record_wait_for_election(now);
             }
             HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => {
                 self.election_cost_mut(ballot).record_start_time(now);

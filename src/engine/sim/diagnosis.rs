@@ -4,8 +4,8 @@
 //! wait* is where that chain ends: at a process that needs a retransmission or an election, or
 //! whose reply can't arrive. Unlike a process, this module sees the whole cluster.
 //!
-//! The root wait is shown to the user. Outside timed mode, it also determines which timer fires
-//! next.
+//! The root wait, a [`WaitForReply`], is shown to the user. In a run without a virtual clock, it
+//! also determines which retransmission or election happens when the cluster is idle.
 
 use std::cmp::Reverse;
 
@@ -17,8 +17,8 @@ use crate::engine::protocol::{
 
 /// A root wait: the last process in a chain of waiting processes, and the reply that it lacks.
 ///
-/// This concerns work that is already under way. What would stop a command that nobody has
-/// submitted yet is a [`NewCommandBlocker`](super::NewCommandBlocker).
+/// This explains why work in progress is stuck. To find out whether a future command would get
+/// stuck, see [`NewCommandBlocker`](super::NewCommandBlocker).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WaitForReply {
     /// The process that is waiting.
@@ -123,7 +123,7 @@ impl WaitForReply {
     }
 
     /// Returns `true` if no retransmission or timeout will end this wait, so the user has to step
-    /// in. A link that works in only one direction counts as cut.
+    /// in, for example to heal a link that is cut in one or both directions.
     pub const fn needs_intervention(&self) -> bool {
         matches!(self.ended_by(), EndedBy::Intervention)
     }
@@ -144,7 +144,7 @@ impl WaitForReply {
     }
 }
 
-/// Returns the first of the `waits` that are quickest to end.
+/// Returns the wait that is quickest to end. In a tie, the first one wins.
 fn quickest_of(waits: impl Iterator<Item = WaitForReply>) -> Option<WaitForReply> {
     waits.min_by_key(WaitForReply::ended_by)
 }
@@ -193,8 +193,8 @@ pub(super) fn root_waits_of_client(
 /// Returns the root waits of replicas, and of leaders in their current ballot, whether or not a
 /// client depends on them.
 ///
-/// After a reconfiguration, a leader may still wait for the old acceptors. That wait counts only if
-/// it holds up a replica. Those acceptors have no slot left to decide, and may be gone for good.
+/// A leader's waits for an old configuration are left out, because its slots are all decided and
+/// its acceptors may be gone for good. Such a wait can still appear as the root wait of a replica.
 fn root_waits_of_leaders_and_replicas(world: &World) -> impl Iterator<Item = WaitForReply> {
     let current = world.current_configuration();
     let leader_waits = world
@@ -230,8 +230,8 @@ fn root_wait_of_replica(world: &World, replica: &Replica) -> WaitForReply {
     }
     let (mut reachable, unreachable): (Vec<_>, Vec<_>) =
         world.cluster().leaders().partition(|&leader| world.can_reach(replica.id, leader));
-    let has_collected_slot = |&leader: &LeaderId| slot < world.leader_state(leader).gc_slot;
-    if !replica.proposals.contains_key(&slot) || reachable.iter().any(has_collected_slot) {
+    let has_garbage_collected = |&leader: &LeaderId| slot < world.leader_state(leader).gc_slot;
+    if !replica.proposals.contains_key(&slot) || reachable.iter().any(has_garbage_collected) {
         return wait(WaitCause::Unreachable(decision_holders));
     }
     let configuration = replica.configuration_of(world.context(), slot).unwrap_or_default();

@@ -18,8 +18,8 @@ pub fn process_fields(world: &World, process: ProcessId) -> Vec<(ProcessField, F
     recent_process_fields(world, process, usize::MAX)
 }
 
-/// Like [`process_fields`], but with only the last `max_entries` entries of each list. The cost
-/// depends on `max_entries`, not on the length of the lists.
+/// Returns the same fields as [`process_fields`], but cuts each list to its last `max_entries`
+/// entries. The cost depends on `max_entries`, not on the length of the lists.
 pub fn recent_process_fields(
     world: &World,
     process: ProcessId,
@@ -123,6 +123,7 @@ impl FieldReader {
         self.list(commands.iter().map(|(slot, command)| FieldValue::CommandInSlot(*slot, *command)))
     }
 
+    /// Returns a list of the last `max_entries` values of `all`.
     fn list(
         self,
         all: impl DoubleEndedIterator<Item = FieldValue> + ExactSizeIterator,
@@ -214,8 +215,8 @@ impl ProcessField {
     }
 }
 
-/// The value of a process variable, or one entry of a list. It is displayed the way that a lesson's
-/// assertions write it.
+/// The value of a process variable, or one entry of a list. `Display` uses the same syntax as the
+/// assertions in lesson files.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum FieldValue {
     /// A ballot, or `None` for the paper's ⊥.
@@ -234,9 +235,9 @@ pub enum FieldValue {
     KeyValue(String, String),
     /// The elements of a sequence, a set or a map, in the collection's own order.
     List {
-        /// The number of elements before the first of `entries`.
+        /// How many elements [`recent_process_fields`] cut from the front.
         omitted: usize,
-        /// The last elements.
+        /// The remaining elements.
         entries: Vec<Self>,
     },
     /// A scout or a commander.

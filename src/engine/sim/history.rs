@@ -14,7 +14,7 @@ use crate::engine::protocol::{
     QuorumTally, SharedMap, SharedSet, Slot,
 };
 
-/// Everything that was accepted, promised, proposed to acceptors and decided in a run.
+/// All the promises, phase 2 proposals, votes and decisions of a run.
 ///
 /// Cloning is cheap, and a query about one slot takes logarithmic time.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -34,7 +34,7 @@ pub struct History {
     /// The acceptors that have replied to the `p1a` of each ballot with a promise.
     promises: SharedMap<Ballot, AcceptorSet>,
     /// For each configuration, the highest slot in any `propose` message that named it.
-    last_proposed_slots: SharedMap<Configuration, Slot>,
+    highest_proposed_slots: SharedMap<Configuration, Slot>,
     /// Whether an acceptor has ever discarded a pvalue to keep only the highest of its slot (the
     /// paper's state reduction).
     has_discarded_pvalues: bool,
@@ -83,9 +83,9 @@ impl History {
             self.promises.entry(ballot).or_default().insert(acceptor);
         }
         if let Message::Propose { slot, configuration, .. } = *message
-            && self.last_proposed_slots.get(&configuration) < Some(&slot)
+            && self.highest_proposed_slots.get(&configuration) < Some(&slot)
         {
-            self.last_proposed_slots.insert(configuration, slot);
+            self.highest_proposed_slots.insert(configuration, slot);
             if configuration != Configuration::Initial {
                 let quorum = context.quorum(Phase::Two, configuration);
                 self.later_quorums.insert(configuration, quorum);
@@ -188,13 +188,14 @@ impl History {
         if self.later_quorums.is_empty() {
             return is_reached(self.initial_quorum);
         }
-        // A slot has a second configuration only if invariant D10 is violated.
+        // `others` is empty unless invariant D10 (one configuration per slot) is violated.
         let mut others = self.configurations_for_slot(slot).skip(1);
         is_reached(self.quorum_for_slot(slot))
             || others.any(|configuration| is_reached(self.quorum_of(configuration)))
     }
 
-    /// Like [`Self::proposals_in_slot`], with the number of commanders of each.
+    /// Like [`Self::proposals_in_slot`], but pairs each pvalue with the number of commanders that
+    /// were spawned for it.
     pub(crate) fn commander_counts_in_slot(
         &self,
         slot: Slot,
@@ -209,14 +210,14 @@ impl History {
         self.commander_counts_in_slot(slot).map(|(pvalue, _)| *pvalue)
     }
 
-    /// Returns the configurations to which replicas have assigned `slot`. A configuration covers
-    /// the slots from its first to the highest that was proposed for it. Invariant D10 allows only
-    /// one configuration per slot.
+    /// Returns the configurations to which replicas have assigned `slot`. A configuration extends
+    /// from its `first_slot` to the highest slot in any `propose` message that named it. Invariant
+    /// D10 allows only one configuration per slot.
     pub(crate) fn configurations_for_slot(
         &self,
         slot: Slot,
     ) -> impl Iterator<Item = Configuration> {
-        self.last_proposed_slots
+        self.highest_proposed_slots
             .iter()
             .filter(move |(configuration, last)| {
                 (configuration.first_slot()..=**last).contains(&slot)
@@ -295,11 +296,11 @@ impl History {
         let decided =
             self.decided_commands.difference(&earlier.decided_commands).map(|(slot, _)| *slot);
         let extended_configurations =
-            self.last_proposed_slots.keys_changed_since(&earlier.last_proposed_slots);
+            self.highest_proposed_slots.keys_changed_since(&earlier.highest_proposed_slots);
         let newly_assigned_slots = extended_configurations.flat_map(|configuration| {
-            let previous_last = earlier.last_proposed_slots.get(configuration);
+            let previous_last = earlier.highest_proposed_slots.get(configuration);
             let first = previous_last.map_or(configuration.first_slot(), |slot| slot.next());
-            self.used_slots_in(first..=self.last_proposed_slots[configuration])
+            self.used_slots_in(first..=self.highest_proposed_slots[configuration])
         });
         with_commander
             .chain(voted)

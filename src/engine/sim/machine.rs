@@ -27,7 +27,7 @@ impl Machine {
         }
     }
 
-    /// Returns the machines of `cluster`, in the order of their first processes.
+    /// Returns each machine of `cluster` once, following the order of [`Cluster::processes`].
     pub fn all(cluster: Cluster) -> impl Iterator<Item = Self> {
         let mut machines = Vec::new();
         for process in cluster.processes() {

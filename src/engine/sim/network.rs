@@ -1,4 +1,4 @@
-//! The messages in flight. They have no age and no order: any of them may be delivered next.
+//! The messages in flight. Any of them may be delivered next, no matter when it was sent.
 
 use std::iter::repeat_n;
 use std::sync::Arc;
@@ -28,7 +28,8 @@ impl Envelope {
 /// The multiset of messages in flight. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Network {
-    /// The keys are in an `Arc` to keep the tree nodes small, since every step copies some of them.
+    /// The map is a persistent tree, so every step copies a few of its nodes. Putting the envelopes
+    /// in an `Arc` keeps those nodes small.
     copy_counts: SharedMap<Arc<Envelope>, u32>,
 }
 

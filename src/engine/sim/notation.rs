@@ -14,8 +14,8 @@ use crate::engine::wording::format_count;
 /// How much of a message is written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Detail {
-    /// As in typed actions and files (the action language), in ASCII and never abbreviated:
-    /// `p2a(0.1, 1, A)`, or `p1b(0.1, [(0.0, 1, A)], to 0.0)` for a rejection.
+    /// As in the *action language*, which users type and files contain. It is ASCII and never
+    /// abbreviated: `p2a(0.1, 1, A)`, or `p1b(0.1, [(0.0, 1, A)], to 0.0)` for a rejection.
     Exact,
     /// As in the lecture slides: `p2a(⟨0.1, 1, A⟩)`, `p1b(0.1, [⟨0.0, 1, A⟩])`,
     /// `p1b(0.1, 3 pvalues)`.
@@ -36,8 +36,8 @@ impl Detail {
 pub struct Notation {
     /// How much to write.
     pub detail: Detail,
-    /// Whether commands' names get invisible [marks](Self::COMMAND_MARKS), by which the screen
-    /// colors them.
+    /// Whether to surround each command's name with invisible [marks](Self::COMMAND_MARKS) that
+    /// tell the screen to color it.
     pub colors_command_names: bool,
 }
 
@@ -108,7 +108,7 @@ impl Notation {
             Message::P1b { accepted, gc_slot, .. } if (1..=2).contains(&accepted.len()) => {
                 let shorten = |pvalue: &PValue| format!("…{}", self.command(pvalue.command));
                 let mut arguments =
-                    vec![self.ballot_of(message), accepted.iter().map(shorten).collect()];
+                    vec![self.ballot_text(message), accepted.iter().map(shorten).collect()];
                 arguments.extend((*gc_slot > Slot(0)).then(|| format!("gc {gc_slot}")));
                 format!("{}({})", message.kind(), self.join(&arguments))
             }
@@ -116,9 +116,8 @@ impl Notation {
         }
     }
 
-    /// Returns one text for a bundle, a group of similar messages for different slots: `message`
-    /// and its counterparts in `other_slots`. For example, `p2a(0.1) slots 1–3, 5`, or
-    /// `p2a(0.1,1–3,5)` with [`Detail::Minimal`].
+    /// Writes `message` and the similar messages for `other_slots` as a single *bundle*, such as
+    /// `p2a(0.1) slots 1–3, 5`, or `p2a(0.1,1–3,5)` with [`Detail::Minimal`].
     pub fn bundle(self, message: &Message, other_slots: &[Slot]) -> String {
         let mut slots = other_slots.to_vec();
         slots.extend(message.slot());
@@ -130,7 +129,7 @@ impl Notation {
         let ranges: Vec<_> =
             slots.chunk_by(|slot, next| slot.next() == *next).map(format_range).collect();
         let (kind, slots) = (message.kind(), self.join(&ranges));
-        let ballot = message.request_ballot().map(|_| self.ballot_of(message));
+        let ballot = message.request_ballot().map(|_| self.ballot_text(message));
         match (ballot, self.detail == Detail::Minimal) {
             (Some(ballot), false) => format!("{kind}({ballot}) slots {slots}"),
             (Some(ballot), true) => format!("{kind}({ballot},{slots})"),
@@ -188,16 +187,16 @@ impl Notation {
         }
     }
 
-    fn ballot_of(self, message: &Message) -> String {
+    fn ballot_text(self, message: &Message) -> String {
         match message.ballot() {
-            // The paper's ⊥ is usually written `0`, but `p2b(0, 1)` would read like ballot 0.1.
+            // Elsewhere we write ⊥ as `0`, but on screen `p2b(0, 1)` would look like ballot 0.1.
             None if self.detail != Detail::Exact => "none".to_owned(),
             ballot => BallotNum(ballot).to_string(),
         }
     }
 
     fn arguments(self, message: &Message, max_pvalues: usize) -> Vec<String> {
-        let ballot = || self.ballot_of(message);
+        let ballot = || self.ballot_text(message);
         let is_minimal = self.detail == Detail::Minimal;
         match message {
             Message::Request { command } => vec![self.command(*command)],
@@ -272,7 +271,8 @@ impl fmt::Display for Message {
 
 // The names of processes, ballots and slots.
 //
-// Parsing is the exact inverse of `Display`: `A01`, `A+1` and `a1` are rejected.
+// A process or ballot must be spelled exactly as `Display` writes it: `A01`, `A+1` and `a1` are
+// rejected.
 
 /// The error returned when text is not a valid process or ballot name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
@@ -288,7 +288,7 @@ fn parse_canonical_number<N: FromStr + ToString>(digits: &str) -> Option<N> {
     (number.to_string() == digits).then_some(number)
 }
 
-macro_rules! parse_process_ids {
+macro_rules! impl_from_str {
     ($($name:ident = $letter:literal),+) => {
         $(impl FromStr for $name {
             type Err = ParseNameError;
@@ -301,7 +301,7 @@ macro_rules! parse_process_ids {
     };
 }
 
-parse_process_ids! { ClientId = "C", ReplicaId = "R", LeaderId = "L", AcceptorId = "A", ServerId = "S" }
+impl_from_str! { ClientId = "C", ReplicaId = "R", LeaderId = "L", AcceptorId = "A", ServerId = "S" }
 
 impl FromStr for ProcessId {
     type Err = ParseNameError;
@@ -329,7 +329,7 @@ impl FromStr for Ballot {
     }
 }
 
-/// A `ballot_num`. `None` is the paper's ⊥, written `0`.
+/// Parses and displays a `ballot_num`. `None` is the paper's ⊥, written `0`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BallotNum(pub Option<Ballot>);
 

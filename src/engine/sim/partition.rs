@@ -21,7 +21,7 @@ pub struct Partition {
     cut_links: BTreeSet<(Machine, Machine)>,
 }
 
-/// Disjoint groups of machines that can't reach one another.
+/// One grouping: disjoint groups of machines that can't reach one another.
 pub type PartitionGroups = Vec<BTreeSet<Machine>>;
 
 impl Partition {
@@ -30,14 +30,14 @@ impl Partition {
     /// Returns `None` if there are fewer than two groups, a group is empty, or two groups overlap.
     pub fn new(groups: impl IntoIterator<Item = BTreeSet<Machine>>) -> Option<Self> {
         let mut links = BTreeSet::new();
-        let mut earlier: BTreeSet<Machine> = BTreeSet::new();
+        let mut in_earlier_groups: BTreeSet<Machine> = BTreeSet::new();
         for group in groups {
-            if group.is_empty() || !group.is_disjoint(&earlier) {
+            if group.is_empty() || !group.is_disjoint(&in_earlier_groups) {
                 return None;
             }
-            links.extend(links_between(&earlier, &group));
-            links.extend(links_between(&group, &earlier));
-            earlier.extend(group);
+            links.extend(links_between(&in_earlier_groups, &group));
+            links.extend(links_between(&group, &in_earlier_groups));
+            in_earlier_groups.extend(group);
         }
         Self::from_links(links)
     }
@@ -76,6 +76,7 @@ impl Partition {
 
     /// Returns `true` unless the link from `from` to `to` is cut.
     pub fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
+        // Depending on the cluster, `A0` is a machine of its own or runs on the server `S0`.
         let possible_hosts = |process: ProcessId| {
             let machines = [process.into(), Machine::Server(ServerId(process.index()))];
             machines.into_iter().filter(move |machine| machine.hosts(process))
@@ -109,13 +110,13 @@ impl Partition {
     }
 
     fn unreachable_from(&self, machine: Machine) -> BTreeSet<Machine> {
-        let mut all = self.machines_with_cut_links();
-        all.retain(|other| self.cut_links.contains(&(machine, *other)));
-        all
+        let mut machines = self.machines_with_cut_links();
+        machines.retain(|other| self.cut_links.contains(&(machine, *other)));
+        machines
     }
 
     /// Returns the groups, largest first. The result is empty if a link is cut in only one
-    /// direction, or if the cuts need several groupings.
+    /// direction, or if no single grouping describes the cuts, as with `L0 | A0, L1 | A2`.
     pub fn groups_by_size(&self) -> PartitionGroups {
         let ([groups], []) = (&self.two_way_cuts()[..], &self.one_way_cuts()[..]) else {
             return Vec::new();
@@ -125,7 +126,8 @@ impl Partition {
         groups
     }
 
-    /// Returns the links that are cut in one direction only, as pairs of senders and receivers.
+    /// Returns the links that are cut in one direction only. In each `[senders, receivers]`, the
+    /// link from every sender to every receiver is cut.
     pub(crate) fn one_way_cuts(&self) -> Vec<[BTreeSet<Machine>; 2]> {
         let mut senders_by_receivers: BTreeMap<_, BTreeSet<Machine>> = BTreeMap::new();
         for sender in self.machines_with_cut_links() {
@@ -171,7 +173,7 @@ impl Partition {
         if Self::new(groups.clone()).as_ref() == Some(self) {
             return groups.into_iter().collect();
         }
-        let pairs = machines.iter().map(|machine| {
+        let splits = machines.iter().map(|machine| {
             let others = self.unreachable_from(*machine);
             let group = machines
                 .iter()
@@ -180,7 +182,9 @@ impl Partition {
                 .collect();
             vec![group, others]
         });
-        pairs.max_by_key(|pair: &PartitionGroups| pair[0].len() * pair[1].len()).unwrap_or_default()
+        splits
+            .max_by_key(|split: &PartitionGroups| split[0].len() * split[1].len())
+            .unwrap_or_default()
     }
 }
 

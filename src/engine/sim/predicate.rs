@@ -1,7 +1,9 @@
-//! Conditions on the state of a run, used as the goals of lessons' tasks and of the model checker.
+//! Conditions on the state of a run. They serve as goals for lesson tasks and the model checker.
 //!
-//! Files write a [`Predicate`] as `Chosen(1, "A")`, with `_` for any value. [`AskedVotes`] and
-//! [`HighestPValues`] describe the goal of the exam question "Can the acceptors hold these votes?"
+//! In a lesson file, a [`Predicate`] looks like `Chosen(1, "A")`, with `_` for any value.
+//!
+//! A typical exam question lists each acceptor's last vote, and asks whether Paxos can reach that
+//! state. [`AskedVotes`] is that list, and [`HighestPValues`] is the model checker's goal for it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -48,7 +50,7 @@ macro_rules! predicates {
                 parameters: &[$(stringify!($parameter)),+],
             }),+];
 
-            /// Like [`Self::holds`], for callers that have no [`Monitor`](super::Monitor).
+            /// Like [`Self::holds`], for callers that don't have a whole [`State`].
             pub(crate) fn holds_in(&self, $world: &World, $history: &History) -> bool {
                 match self { $(Self::$name($($parameter),+) => $holds)+ }
             }
@@ -214,10 +216,11 @@ impl Predicate {
     }
 }
 
-/// The ballot and the command of each acceptor's last vote, or `None` if it has not voted.
+/// The ballot and the command of each acceptor's last vote, or `None` if it has not voted. `B` is
+/// the type of the ballots.
 pub type LastVotes<B> = BTreeMap<AcceptorId, Option<(B, CommandName)>>;
 
-/// The votes that an exam question asks about, with the ballots as the question writes them.
+/// The last votes that an exam question lists, in either of two notations for ballots.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum AskedVotes {
     /// The ballots are whole numbers that name no leader, as in Lamport's Paxos.
@@ -243,8 +246,8 @@ impl HighestPValues {
         self.holds_for_ballots(world, |_| true)
     }
 
-    /// Like [`Self::holds_in`], but skips an acceptor if `is_checked` rejects the ballot that it
-    /// should hold.
+    /// Like [`Self::holds_in`], but checks only the acceptors whose wanted ballot passes
+    /// `is_checked`. That ballot is `None` for an acceptor that should have no vote.
     pub(crate) fn holds_for_ballots(
         &self,
         world: &World,
@@ -257,28 +260,28 @@ impl HighestPValues {
         })
     }
 
-    /// Returns the ballot and command of the highest pvalue that `acceptor` has for the first slot.
+    /// Returns the ballot and command of the highest pvalue that `acceptor` actually holds in
+    /// `world` for the first slot.
     pub fn of_acceptor(world: &World, acceptor: AcceptorId) -> Option<(Ballot, CommandId)> {
-        let first_slot = PValue::range_for_slot(world.context().options.first_slot);
+        let in_first_slot = PValue::range_for_slot(world.context().options.first_slot);
         let accepted = &world.acceptor(acceptor)?.state.accepted;
-        let highest = accepted.range(first_slot).next_back()?;
+        let highest = accepted.range(in_first_slot).next_back()?;
         Some((highest.ballot, highest.command))
     }
 
-    /// Returns the wanted votes, in order. Pass the first slot of the log as `slot`.
-    pub(crate) fn votes(&self, slot: Slot) -> Vec<(PValue, AcceptorId)> {
+    /// Returns the wanted votes as pvalues for `first_slot`, sorted by ballot.
+    pub(crate) fn votes(&self, first_slot: Slot) -> Vec<(PValue, AcceptorId)> {
         let votes = self.by_acceptor.iter().filter_map(|(&acceptor, &wanted)| {
             let (ballot, command) = wanted?;
-            let pvalue = PValue { slot, ballot, command };
+            let pvalue = PValue { slot: first_slot, ballot, command };
             Some((pvalue, acceptor))
         });
         votes.sorted().collect()
     }
 
-    /// Returns a vote that a whole `quorum` of the acceptors should hold. `slot` is as in
-    /// [`Self::votes`].
-    pub(crate) fn vote_shared_by(&self, quorum: QuorumTally, slot: Slot) -> Option<PValue> {
-        self.votes(slot)
+    /// Returns a wanted vote that is shared by enough acceptors to form a `quorum`, if any.
+    pub(crate) fn vote_shared_by(&self, quorum: QuorumTally, first_slot: Slot) -> Option<PValue> {
+        self.votes(first_slot)
             .into_iter()
             .map(|(vote, _)| vote)
             .dedup_with_count()
@@ -482,7 +485,7 @@ mod tests {
     use crate::engine::protocol::{Ballot, CommandId, LeaderId, PValue, Slot};
 
     #[test]
-    fn matching_ignores_spacing_and_brackets() {
+    fn matching_ignores_spacing_and_angle_brackets() {
         let ballot = Ballot { seqnum: 0, leader: LeaderId(1) };
         let message = Message::P2a {
             pvalue: PValue { ballot, slot: Slot(1), command: CommandId::with_default_name(0) },

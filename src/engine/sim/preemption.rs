@@ -33,11 +33,11 @@ pub enum CannotPreempt {
 /// Returns the actions by which a rival completes phase 1 with a higher ballot than `target` has.
 ///
 /// A rival that is already scouting with a higher ballot continues that election. Once the rival is
-/// active, the plan makes an acceptor reject `target` as soon as possible. If `target` has nothing
-/// to send, a client first submits a command.
+/// active, the plan gets a `p1a` or `p2a` of `target` rejected, so that `target` learns that it was
+/// preempted. If `target` has nothing to send, a client first submits a command.
 ///
-/// If no acceptor can reject `target`, the target still believes that it is active when the plan
-/// ends. In that case the plan is empty if a rival has already taken over.
+/// If no such rejection is possible, the plan ends as soon as the rival has taken over, and
+/// `target` doesn't know yet. The plan is then empty if the takeover has already happened.
 ///
 /// # Errors
 ///
@@ -100,20 +100,22 @@ impl TakeoverGoal {
         Some(step.unwrap_or_else(|| self.rival_election_action(rival)))
     }
 
-    /// Returns the rival's next election. A rival normally learns from a rejection which round
-    /// (`seqnum`) it has to beat. Without a rejection, the rival skips to the target's round
-    /// instead of trying every round.
+    /// Returns the action that starts the rival's next election.
+    ///
+    /// A rival normally learns from a rejection which round (`seqnum`) it has to beat. If its
+    /// ballot is too low but no acceptor has rejected it, it jumps to the target's round instead of
+    /// trying every round on the way.
     fn rival_election_action(&self, rival: &Leader) -> Action {
         let seqnum = self.ballot.seqnum.min(MAX_ROUND);
-        let is_scouting_unrejected = rival.is_scouting() && rival.preempted_by.is_none();
-        if is_scouting_unrejected && rival.ballot_num.seqnum.saturating_add(1) < seqnum {
+        let is_campaigning = rival.is_scouting() && rival.preempted_by.is_none();
+        if is_campaigning && rival.ballot_num.seqnum.saturating_add(1) < seqnum {
             let leader = rival.id;
             return Action::StartElectionWith(Ballot { seqnum, leader });
         }
         Action::StartElection(rival.id)
     }
 
-    /// Advances the rival's scout, or returns `None` if the rival needs a new election.
+    /// Returns the next step for the rival's scout, or `None` if the rival needs a new election.
     fn next_rival_scout_action(&self, world: &World) -> Option<Action> {
         let rival = world.leader_state(self.rival);
         let ballot = rival.ballot_num;
@@ -130,11 +132,13 @@ impl TakeoverGoal {
             // Prefer an acceptor that will go on to reject the target: first one whose reply the
             // target is waiting for, and then one that the target's next `p2a` would go to.
             let is_awaited =
-                |acceptor| self.target_request_awaiting_reply(world, acceptor).is_some();
-            let members = world.current_acceptors();
-            willing.into_iter().min_by_key(|&id| (!is_awaited(id), !members.contains(id)))?
+                |acceptor| self.unanswered_request_of_target(world, acceptor).is_some();
+            let p2a_receivers = world.current_acceptors();
+            willing.into_iter().min_by_key(|&id| (!is_awaited(id), !p2a_receivers.contains(id)))?
         } else {
-            // The rejection tells the rival which ballot it has to beat.
+            // This ballot is too low to beat the target or to win a quorum. Get it rejected by the
+            // acceptor with the highest ballot, so that the rival learns which ballot it has to
+            // beat.
             let ballot_num = |&acceptor: &AcceptorId| world.promised_ballot(acceptor);
             rejecting.into_iter().rev().max_by_key(ballot_num)?
         };
@@ -157,7 +161,7 @@ impl TakeoverGoal {
             .acceptors()
             .filter(|&acceptor| world.promised_ballot(acceptor) > Some(self.ballot))
             .filter_map(|acceptor| {
-                let request = self.target_request_awaiting_reply(world, acceptor)?;
+                let request = self.unanswered_request_of_target(world, acceptor)?;
                 Some(next_round_trip_action(world, self.target, acceptor, &request))
             });
         // Prefer to deliver a reply, then to deliver a request, and only then to retransmit.
@@ -210,11 +214,7 @@ impl TakeoverGoal {
 
     /// Returns a `p1a` or `p2a` for which the target awaits a reply from `acceptor`, provided that
     /// the two can reach each other.
-    fn target_request_awaiting_reply(
-        &self,
-        world: &World,
-        acceptor: AcceptorId,
-    ) -> Option<Message> {
+    fn unanswered_request_of_target(&self, world: &World, acceptor: AcceptorId) -> Option<Message> {
         if !world.can_reach(self.target, acceptor) {
             return None;
         }

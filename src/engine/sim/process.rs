@@ -15,7 +15,7 @@ use crate::engine::protocol::{
 pub struct Process<T> {
     /// Whether the process is running.
     pub up: bool,
-    /// The role's variables. Successive states of a run share them until the process takes a step.
+    /// The role's variables. They are copied on write, when the process takes a step.
     pub state: Arc<T>,
 }
 
@@ -52,9 +52,10 @@ impl<R: Clone> Process<R> {
         })
     }
 
-    /// Erases all that is not in stable storage, and sets `up`. A restart needs this too: a running
-    /// process can be restarted, and a field can be taken out of stable storage while the process
-    /// is down.
+    /// Crashes the process, or restarts it if `is_up`. Both erase what is not in stable storage.
+    ///
+    /// A restart must erase too, because the process may still be running, or the user may have
+    /// made a field volatile since the crash.
     pub(super) fn reset(&mut self, ctx: &ProtocolContext, is_up: bool)
     where
         R: Injectable,

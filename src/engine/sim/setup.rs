@@ -76,8 +76,8 @@ pub enum SetupError {
         /// The number requested.
         count: u8,
     },
-    /// A colocated cluster, whose roles share servers, has standby acceptors (spares for a
-    /// reconfiguration).
+    /// Standby acceptors (spares for a reconfiguration) were requested for a cluster whose roles
+    /// share servers. Such a cluster can't be reconfigured.
     #[error("a cluster of servers can't have standby acceptors")]
     StandbyOnServers,
     /// A reconfiguration in the workload is invalid.
@@ -167,7 +167,7 @@ fn describe_machines_of_same_kind(example: Machine, cluster: Cluster) -> String 
     }
 }
 
-/// Returns `A, B, C`, or only the newest of many names.
+/// Formats `names` as `A, B, C`. A long list shows only its last few names, and counts the rest.
 fn list_names(names: &[CommandName]) -> String {
     const MAX_LISTED: usize = 8;
     let newest = names.iter().tail(MAX_LISTED).join(", ");

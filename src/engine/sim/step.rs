@@ -10,7 +10,8 @@ use crate::engine::protocol::{
     AcceptorId, Ballot, HandlerBranch, LeaderBranch, Message, ProcessId,
 };
 
-/// A state of a run: the cluster, and what has been observed on the way to it. Cloning is cheap.
+/// A state of a run: the cluster, plus the votes, decisions and violations so far. Cloning is
+/// cheap.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct State {
     /// The processes and the network.
@@ -77,8 +78,8 @@ impl State {
 
     /// Returns `true` if agreement is violated in any slot.
     ///
-    /// That is, two different commands were chosen or two were decided (D2), or two replicas hold
-    /// different decisions (the paper's invariant R1).
+    /// That is, two different commands were chosen or two were decided (our invariant D2), or two
+    /// replicas hold different decisions (the paper's invariant R1).
     pub fn violates_agreement(&self) -> bool {
         violates_agreement(&self.world, self.history())
     }
@@ -97,7 +98,7 @@ impl State {
 }
 
 impl Step {
-    /// Returns the sender and the `ballot_num` of the `p1b` or `p2b` that this step delivers.
+    /// If this step delivers a `p1b` or a `p2b`, returns its sender and its `ballot_num`.
     pub(crate) fn delivered_reply(&self) -> Option<(AcceptorId, Option<Ballot>)> {
         let envelope = self.action.envelope()?;
         let ProcessId::Acceptor(from) = envelope.from else {
@@ -106,8 +107,9 @@ impl Step {
         Some((from, envelope.message.ballot()))
     }
 
-    /// Returns the step that correct Paxos would take from the same state, or `None` if that step
-    /// is the same as this one, or is impossible.
+    /// Repeats this step as correct Paxos would take it: without injected bugs, with safe storage
+    /// and quorums, and with a restart in place of a disk wipe. Returns `None` if that makes no
+    /// difference, or is impossible.
     pub fn replay_without_bugs(&self) -> Option<Self> {
         let (world, action) = (&self.before.world, &self.action);
         if !world.step_deviates_from_correct_paxos(action, &self.events, &self.after.world) {

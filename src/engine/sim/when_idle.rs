@@ -2,9 +2,10 @@
 //! election, or a new command. Timed mode, in which a virtual clock picks the actions, doesn't use
 //! these rules.
 //!
-//! A clock's timers fire whether they help or not. When the user steps through a run, each futile
-//! retry would cost key presses. So here a timer fires only if it can end a [`WaitForReply`] or
-//! replace a missing leader. Nothing here restarts a machine or heals the network.
+//! In timed mode, a timer fires even if its retry can't succeed. A user who steps through a run
+//! would have to press keys for each such retry. So here a timer fires only if it can end a
+//! [`WaitForReply`] or replace a missing leader. Nothing here restarts a machine or heals the
+//! network.
 
 use super::diagnosis::root_waits_of_client;
 use super::{Action, ClientRequest, WaitCause, WaitForReply, World};
@@ -56,10 +57,11 @@ fn resend_of_missed_p1a(world: &World) -> Option<Action> {
         return None;
     }
     let leaders = world.leaders().iter().map(|process| &process.state);
-    // A leader that has reached phase 2 has proposals, unless it has garbage collected them all.
-    let has_collected = |leader: &Leader| leader.gc_slot > context.options.first_slot;
+    // Only a leader that has had something to propose sends `p2a` messages. Its proposals may since
+    // have been garbage collected.
+    let has_garbage_collected = |leader: &Leader| leader.gc_slot > context.options.first_slot;
     let mut in_phase2 =
-        leaders.filter(|leader| !leader.proposals.is_empty() || has_collected(leader));
+        leaders.filter(|leader| !leader.proposals.is_empty() || has_garbage_collected(leader));
     in_phase2.find_map(|leader| {
         let mut acceptors = leader
             .active_configurations()
@@ -71,8 +73,8 @@ fn resend_of_missed_p1a(world: &World) -> Option<Action> {
     })
 }
 
-/// Returns the leader that should start an election, even if no command is waiting. Returns `None`
-/// if a leader that reaches a quorum is already active or in phase 1.
+/// Returns the leader that should start an election, or `None` if a leader that reaches a quorum is
+/// already active or in phase 1. It doesn't matter whether any command is waiting.
 fn next_candidate(world: &World) -> Option<LeaderId> {
     let configuration = world.current_configuration();
     let reaching_quorum: Vec<LeaderId> = world
@@ -130,7 +132,7 @@ pub enum ElectionReason {
 }
 
 impl ElectionReason {
-    /// Returns the reason why `leader` has to start an election in `world`, if there is one.
+    /// Returns the reason why `leader` should start an election without pinging first, if any.
     pub fn find(world: &World, leader: LeaderId) -> Option<Self> {
         let state = &world.leader(leader)?.state;
         if is_before_first_election(world) {

@@ -28,7 +28,7 @@ use crate::engine::sim::ActionKind;
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(missing_docs, reason = "the comment on each variant covers its fields")]
 pub enum Violation {
-    /// Agreement itself is violated.
+    /// Two different commands are chosen, decided or learned for one slot.
     Conflict(CommandConflict),
     /// A replica has no decision for a slot below its `slot_out`.
     MissingDecision { replica: ReplicaId, slot: Slot },
@@ -62,7 +62,7 @@ pub enum Violation {
     BrokenPromise { acceptor: AcceptorId, promised: Option<Ballot>, ballot_num: Option<Ballot> },
     /// A `p1b` reports a pvalue that its sender never accepted.
     InventedReport { acceptor: AcceptorId, pvalue: PValue },
-    /// A `p1b` leaves out a vote in a lower ballot.
+    /// A `p1b` leaves out a vote that its sender cast in a ballot below the promised one.
     UnreportedVote { acceptor: AcceptorId, vote: PValue },
     /// A `p2b` reports a vote that was never cast.
     InventedVote { acceptor: AcceptorId, pvalue: PValue },
@@ -76,8 +76,8 @@ pub enum Violation {
     ReusedBallot(Ballot),
     /// A scout or commander has a ballot above its leader's.
     BallotAhead { leader: LeaderId, ahead: Ballot, ballot_num: Ballot },
-    /// A command was proposed although a different command is or can still be chosen in a lower
-    /// ballot.
+    /// `higher` was proposed although `lower` is chosen, or could still be chosen. `lower` has the
+    /// same slot, a lower ballot and a different command.
     UnsafeProposal { lower: PValue, higher: PValue },
     /// Replicas have assigned a slot to different configurations.
     TwoConfigurations { slot: Slot, configurations: [Configuration; 2] },
@@ -133,7 +133,7 @@ pub struct CommandConflict {
     pub kind: ConflictKind,
 }
 
-/// The sense in which both commands of a [`CommandConflict`] hold its slot.
+/// How far both commands of a [`CommandConflict`] have gotten: chosen, decided or learned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ConflictKind {
     /// A quorum accepted each command.
@@ -158,6 +158,8 @@ impl CommandConflict {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Monitor {
     history: History,
+    /// For each `get`, the last write to its key that completed before it. Used to detect stale
+    /// reads.
     preceding_writes: PrecedingWrites,
     /// The violations of state invariants in the current state.
     state_violations: ViolationsByScope,
@@ -221,8 +223,8 @@ impl Monitor {
     /// violations.
     ///
     /// Changing an option while all invariants hold resets this, because the user may be trying
-    /// another bug. Until the next violation, the result is then any invariant that was violated
-    /// earlier.
+    /// another bug. Until the next violation, this falls back on the first element of
+    /// [`Self::ever_violated_invariants`].
     pub fn first_violated_invariant(&self) -> Option<Invariant> {
         let earlier = self.ever_violated_invariants.first().copied();
         self.first_violated_invariant.or(earlier)
@@ -262,7 +264,7 @@ impl Monitor {
                 && !old_history.is_command_chosen_for_slot(*vote)
         });
 
-        self.count_election(action, events);
+        self.update_election_count(action, events);
 
         // The user may have switched to another bug, so don't blame new violations on the old one.
         if matches!(action, Action::SetOption(_)) && self.state_violations.is_empty() {
@@ -300,7 +302,7 @@ impl Monitor {
         self.elections_without_progress
     }
 
-    fn count_election(&mut self, action: &Action, events: &[Event]) {
+    fn update_election_count(&mut self, action: &Action, events: &[Event]) {
         use ActionKind::{Crash, Heal, Option, Partition, Restart};
         let resets_count = matches!(action.kind(), Crash | Restart | Partition | Heal | Option);
         if resets_count || self.newly_chosen_pvalue.is_some() {
@@ -320,8 +322,9 @@ impl Monitor {
 
     /// Checks the state invariants for every process and every slot of `world`.
     ///
-    /// A step rechecks only what it could have affected, so this should find nothing new. The
-    /// tests use it to verify that.
+    /// Most steps recheck only what they could have affected. The full check runs at the start,
+    /// when an option changes, and when a step invariant is violated. Tests also call it to verify
+    /// that the partial checks miss nothing.
     pub fn recheck_all_invariants(&mut self, world: &World) {
         let mut scopes = InvariantCheck::new(world, &self.history).all_scopes();
         scopes.extend(self.state_violations.keys());

@@ -4,6 +4,8 @@
 //! otherwise a [`Violation`]. If you add an invariant, or make one depend on more of the state,
 //! make sure that [`IncrementalCheck::scopes_to_recheck`] selects its scope whenever a step could
 //! affect it.
+//!
+//! Codes with R, A and C, such as R1, are the paper's. Those with D are invariants that we derived.
 
 use std::collections::BTreeSet;
 use std::iter::zip;
@@ -27,7 +29,8 @@ pub(super) enum InvariantScope {
     Slot(Slot),
 }
 
-/// The violations in one state, at most one per invariant and scope. No list is empty.
+/// The violations in one state, at most one per invariant and scope. A scope without violations has
+/// no entry.
 pub(super) type ViolationsByScope = SharedMap<InvariantScope, Vec<Violation>>;
 
 /// Returns `true` if [`violates_agreement_in`] holds for any slot.
@@ -37,8 +40,8 @@ pub(crate) fn violates_agreement(world: &World, history: &History) -> bool {
     slots.into_iter().any(is_violated)
 }
 
-/// Returns `true` if two commands are chosen or decided for `slot` (invariant D2), or if two
-/// replicas have different decisions for it (R1).
+/// Returns `true` if two commands are chosen for `slot` or two are decided (invariant D2), or if
+/// two replicas have different decisions for it (R1).
 pub(crate) fn violates_agreement_in(world: &World, history: &History, slot: Slot) -> bool {
     let check = InvariantCheck::new(world, history);
     let chosen = check.chosen_commands(slot);
@@ -46,7 +49,7 @@ pub(crate) fn violates_agreement_in(world: &World, history: &History, slot: Slot
         || check.check_same_decisions(slot).is_some()
 }
 
-/// A state whose invariants can be checked.
+/// Checks the invariants of one state.
 #[derive(Clone, Copy)]
 pub(super) struct InvariantCheck<'a> {
     pub(super) world: &'a World,
@@ -95,7 +98,7 @@ impl<'a> InvariantCheck<'a> {
         ])
     }
 
-    /// Checks `leader`, but only the given `scouts` and `commanders` among its threads.
+    /// Checks `leader` itself and the given `scouts` and `commanders`. Any others are skipped.
     fn check_leader<'b>(
         &self,
         leader: &Leader,
@@ -198,9 +201,9 @@ impl<'a> InvariantCheck<'a> {
         })
     }
 
-    /// Invariant A3 says that votes are kept, but section 4 of the paper weakens it: a vote may be
-    /// garbage collected, and an acceptor may keep only its highest pvalue for each slot (state
-    /// reduction).
+    /// A3: the acceptor still has each of `votes` in `accepted`. Section 4 of the paper allows two
+    /// exceptions: a vote may be garbage collected, and an acceptor may keep only its highest
+    /// pvalue for each slot (state reduction).
     fn check_accepted_is_kept<'b>(
         &self,
         acceptor: AcceptorId,
@@ -246,6 +249,7 @@ impl<'a> InvariantCheck<'a> {
             .map(Violation::TwoProposalsInBallot)
     }
 
+    /// C2: if a command is chosen in some ballot, no higher ballot proposes a different one.
     fn check_leaders_keep_chosen(
         &self,
         slot: Slot,
@@ -272,6 +276,7 @@ impl<'a> InvariantCheck<'a> {
         Some(Violation::DecidedButNotChosen { slot, command })
     }
 
+    /// D2: at most one command is chosen for `slot`, and at most one is decided.
     fn check_one_command_chosen(
         &self,
         slot: Slot,
@@ -327,6 +332,7 @@ impl<'a> InvariantCheck<'a> {
         Some(Violation::InventedVote { acceptor: id, pvalue: *pvalue })
     }
 
+    /// D6: if `leader` is active, a phase 1 quorum has promised its ballot or a higher one.
     fn check_leader_has_majority(&self, leader: &Leader) -> Option<Violation> {
         let ballot = leader.ballot_num;
         let has_promised_ballot_or_higher =
@@ -344,6 +350,7 @@ impl<'a> InvariantCheck<'a> {
         })
     }
 
+    /// D7: the leader's ballot carries its own id, and was used for at most one election.
     fn check_ballots_used_once(&self, leader: &Leader) -> Option<Violation> {
         let (id, ballot) = (leader.id, leader.ballot_num);
         if ballot.leader != id {
@@ -352,6 +359,7 @@ impl<'a> InvariantCheck<'a> {
         (self.history.scout_count_for_ballot(ballot) > 1).then_some(Violation::ReusedBallot(ballot))
     }
 
+    /// D9: no command is proposed while a lower ballot has chosen, or could still choose, another.
     fn check_proposals_are_safe(&self, slot: Slot) -> Option<Violation> {
         let proposals = || self.history.proposals_in_slot(slot);
         let overrides = |higher: &PValue, lower: &PValue| {
@@ -391,6 +399,7 @@ fn flatten_violations<const N: usize>(results: [Option<Violation>; N]) -> Vec<Vi
     results.into_iter().flatten().collect()
 }
 
+/// D8: none of `ballots`, which belong to scouts and commanders, is higher than their leader's.
 fn check_no_ballot_ahead(
     leader: &Leader,
     mut ballots: impl Iterator<Item = Ballot>,
@@ -410,12 +419,12 @@ fn first_pair_with_same_ballot(pvalues: impl Iterator<Item = PValue>) -> Option<
         .find(|[first, second]| first.ballot == second.ballot)
 }
 
-/// Returns `true` if `reported` contains `vote`, or a pvalue for its slot with a ballot at least as
+/// Returns `true` if `pvalues` contains `vote`, or a pvalue for its slot with a ballot at least as
 /// high.
-fn contains_or_supersedes_vote(reported: &SharedSet<PValue>, vote: &PValue) -> bool {
+fn contains_or_supersedes_vote(pvalues: &SharedSet<PValue>, vote: &PValue) -> bool {
     // Pvalues are sorted by slot, then by ballot.
-    let highest = reported.range(PValue::range_for_slot(vote.slot)).next_back();
-    reported.contains(vote) || highest.is_some_and(|highest| highest.ballot >= vote.ballot)
+    let highest = pvalues.range(PValue::range_for_slot(vote.slot)).next_back();
+    pvalues.contains(vote) || highest.is_some_and(|highest| highest.ballot >= vote.ballot)
 }
 
 /// Narrows down what has to be rechecked after a step, so that the cost doesn't grow with the run.
@@ -425,8 +434,8 @@ fn contains_or_supersedes_vote(reported: &SharedSet<PValue>, vote: &PValue) -> b
 /// one. Changes are found by comparing the two states, not by trusting the handlers, which may be
 /// buggy. Comparing is cheap, because it skips the memory that both states share.
 ///
-/// The step must change no option, and must have passed [`super::step_check`]. Ballots then only
-/// grow, and a new vote can't contradict an earlier promise.
+/// Use this only for a step that left the protocol options alone and passed [`super::step_check`].
+/// Ballots then only grow, and a new vote can't contradict an earlier promise.
 pub(super) struct IncrementalCheck<'a> {
     pub(super) before: InvariantCheck<'a>,
     pub(super) after: InvariantCheck<'a>,
@@ -434,7 +443,8 @@ pub(super) struct IncrementalCheck<'a> {
 }
 
 impl IncrementalCheck<'_> {
-    /// Returns the scopes in which the step may have changed the earlier `violations`.
+    /// Returns the scopes in which the step may have caused or cleared a violation. `violations`
+    /// are those from before the step.
     pub(super) fn scopes_to_recheck(
         &self,
         violations: &ViolationsByScope,
@@ -442,7 +452,7 @@ impl IncrementalCheck<'_> {
         let (before, after) = (self.before.world, self.after.world);
         let slots = self.after.history.slots_changed_since(self.before.history);
         let mut scopes: BTreeSet<_> = slots.map(InvariantScope::Slot).collect();
-        if self.may_end_violations() {
+        if self.may_clear_violations() {
             scopes.extend(violations.keys());
         }
         for (old, new) in zip(before.replicas(), after.replicas()) {
@@ -477,10 +487,10 @@ impl IncrementalCheck<'_> {
         scopes
     }
 
-    /// Returns `true` if the step may end a violation in a slot that it didn't change. An
-    /// acceptor's higher `ballot_num` can end an `UnsafeProposal`, and a new command can end a
-    /// `DecidedButNotRequested`.
-    fn may_end_violations(&self) -> bool {
+    /// Returns `true` if the step may clear a violation in a slot that it didn't change. A new
+    /// promise can clear an `UnsafeProposal` by shutting out the lower ballot, and a newly
+    /// submitted command can clear a `DecidedButNotRequested`.
+    fn may_clear_violations(&self) -> bool {
         let (before, after) = (self.before.world, self.after.world);
         before.context().commands.len() != after.context().commands.len()
             || zip(before.acceptors(), after.acceptors())

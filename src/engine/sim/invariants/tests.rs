@@ -16,8 +16,8 @@ const R0: ProcessId = ProcessId::Replica(ReplicaId(0));
 const SLOT: Slot = Slot(1);
 const B: CommandId = CommandId::with_default_name(1);
 
-/// Returns a state in which A is decided for slot 1 in ballot 0.0, and B has been requested.
-/// A writes a key, and B reads it.
+/// Returns a state in which command A is decided for slot 1 in ballot 0.0, and command B has been
+/// requested. A writes a key, and B reads it.
 fn correct_state() -> State {
     let mut state = State::new(&Setup::default()).unwrap();
     let (key, value) = ("k".to_owned(), "v".to_owned());
@@ -53,7 +53,7 @@ impl IncorrectStep {
             Invariant::NoGaps => replica.slot_out = replica.slot_out.next(),
             Invariant::PerformedInOrder => replica.log.push(B),
             Invariant::SlotOutGrows => replica.slot_out = SLOT,
-            // The default window is 5, so slots 2 to 6 are allowed.
+            // The default window of 5 allows slots 2 to 6. This says that slot 7 has been used.
             Invariant::WithinWindow => replica.slot_in = Slot(8),
             Invariant::BallotNeverDecreases => acceptor.ballot_num = None,
             Invariant::AcceptedIsKept => acceptor.accepted = SharedSet::new(),

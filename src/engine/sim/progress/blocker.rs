@@ -1,4 +1,4 @@
-//! Finds what may keep a new command from being decided, assuming the worst of every race.
+//! Finds what may keep a new command from being decided, even if only with unlucky timing.
 //!
 //! A new command has these requirements: a running leader, quorums that the leader reaches, a
 //! replica that reaches the leader, and a client that reaches the replica.
@@ -12,18 +12,18 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::World;
 
-/// What may keep a command that is submitted from now on from being decided.
+/// A reason why a command might not be decided if a client submitted it now or later.
 ///
-/// Unlike a [`WaitForReply`](crate::engine::sim::WaitForReply), a blocker exists even if no process
-/// is waiting for anything.
+/// A blocker can exist even in an idle cluster. For why work in progress is stuck, see
+/// [`WaitForReply`](crate::engine::sim::WaitForReply).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum NewCommandBlocker {
     /// The network loses this percentage of all messages.
     Loss(u8),
     /// Every leader is down.
     NoLeader,
-    /// This leader can't complete this phase. The third field counts each acceptor that the leader
-    /// can reach as if it had replied.
+    /// This leader can't complete this phase. The tally shows the best case, in which every
+    /// acceptor that the leader can reach has replied.
     NoQuorum(LeaderId, Phase, QuorumTally),
     /// This leader reaches enough acceptors, but no replica.
     NoReplica(LeaderId),
@@ -41,11 +41,15 @@ pub enum NewCommandBlocker {
     DefersToBlockedLeader(LeaderId, LeaderId, Box<Self>),
     /// These leaders may keep preempting each other.
     CompetingLeaders(LeaderId, LeaderId),
-    /// A bug or the option `lower_p2b: exit` has turned off a rule that progress needs.
+    /// A rule that progress needs is turned off, either by a bug or by the option
+    /// `lower_p2b: exit`, with which a commander gives up on seeing a lower ballot in a `p2b`.
     LivenessRuleDisabled,
 }
 
 impl NewCommandBlocker {
+    /// Returns the blocker to report. If all leaders are blocked, it is that of the leader that
+    /// comes closest to deciding.
+    ///
     /// Returns `None` if every leader that may end up in charge can get a new command decided.
     pub(super) fn find(futures: &PossibleFutures<'_>) -> Option<Self> {
         let loss = futures.loss_percent();
@@ -66,19 +70,19 @@ impl NewCommandBlocker {
             });
             return Some(least_blocked.map_or(Self::NoLeader, |(_, blocker)| blocker));
         }
-        let held_back = iproduct!(&unblocked, &blocked)
+        let deferral_risk = iproduct!(&unblocked, &blocked)
             .filter(|(leader, (rival, _))| futures.world.can_reach(leader.id, rival.id))
             .max_by_key(|(_, (rival, _))| rival.is_active_or_campaigning())
             .map(|(leader, (rival, why))| {
                 Self::DefersToBlockedLeader(leader.id, rival.id, why.clone().into())
             });
-        let rivals = iproduct!(&unblocked, futures.running_leaders())
+        let duel_risk = iproduct!(&unblocked, futures.running_leaders())
             .find(|(leader, rival)| {
                 futures.can_be_preempted_by(leader, rival) && !futures.defers_to(rival, leader.id)
             })
             .map(|(leader, rival)| Self::CompetingLeaders(leader.id, rival.id));
         let has_stable_leader = || unblocked.iter().any(|leader| futures.stays_in_charge(leader));
-        let risk = held_back.or(rivals).filter(|_| !has_stable_leader());
+        let risk = deferral_risk.or(duel_risk).filter(|_| !has_stable_leader());
         risk.or(is_liveness_rule_disabled(futures.world).then_some(Self::LivenessRuleDisabled))
             .or((loss > 0).then_some(Self::Loss(loss)))
     }
@@ -162,12 +166,13 @@ fn check_leader(futures: &PossibleFutures<'_>, leader: &Leader) -> Result<(), Ne
 fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlocker> {
     // No leader repeats phase 2 for a slot that was garbage collected, and the acceptors of an
     // earlier configuration may be gone for good. So assume that the decisions of those slots must
-    // come from a replica. `peer` may be `replica` itself.
+    // come from a replica, unless `replica` already has them.
     let leader_gc_slots = world.leaders().iter().map(|leader| leader.state.gc_slot);
     let acceptor_gc_slots = world.acceptors().iter().map(|acceptor| acceptor.state.gc_slot);
     let first_slot = world.current_configuration().first_slot();
     let first_slot_leaders_can_repeat =
         leader_gc_slots.chain(acceptor_gc_slots).fold(first_slot, Slot::max);
+    // `peer` may be `replica` itself.
     let can_catch_up = world.replicas().iter().any(|peer| {
         peer.state.slot_out >= first_slot_leaders_can_repeat
             && world.can_reach(replica.id, peer.state.id)
@@ -203,16 +208,16 @@ fn check_proposal(
     if !context.options.has_bug(Bug::KeepFirstAccepted) {
         return Ok(());
     }
-    let quorum = world.tally_reachable_acceptors(leader.id, configuration, Phase::Two);
+    let tally = world.tally_reachable_acceptors(leader.id, configuration, Phase::Two);
     let votes_of =
         |acceptor| world.acceptor_state(acceptor).accepted.range(PValue::range_for_slot(slot));
     // A leader that has yet to be elected will propose what `pmax` finds.
-    let highest_vote = quorum.replies().iter().flat_map(votes_of).max_by_key(|vote| vote.ballot);
+    let highest_vote = tally.replies().iter().flat_map(votes_of).max_by_key(|vote| vote.ballot);
     let command = highest_vote.filter(|_| !leader.active).unwrap_or(&pvalue).command;
     let refusing_acceptors =
-        quorum.replies().filter(|acceptor| votes_of(acceptor).any(|vote| vote.command != command));
+        tally.replies().filter(|acceptor| votes_of(acceptor).any(|vote| vote.command != command));
     match refusing_acceptors.iter().next() {
-        Some(acceptor) if quorum.replies().count() - refusing_acceptors.count() < quorum.size() => {
+        Some(acceptor) if tally.replies().count() - refusing_acceptors.count() < tally.size() => {
             Err(NewCommandBlocker::VoteRefused(acceptor, slot))
         }
         Some(_) | None => Ok(()),

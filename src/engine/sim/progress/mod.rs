@@ -11,15 +11,15 @@
 //!
 //! If neither rule applies, the verdict only names the risk.
 //!
-//! The screen's header and the explanation of a stall both use this verdict. So does the Space key,
-//! which takes the next step: in a stuck cluster, it fires timers only while an open slot can be
-//! finished. The [`Clock`] of timed mode ignores the verdict, so tests can use timed runs as an
-//! independent check.
+//! The screen's header shows this verdict. The simulator also consults it when it picks the next
+//! step for the user: in a stuck cluster, it fires timers only while an open slot can be finished.
+//! The [`Clock`] of timed mode ignores the verdict, so tests can use timed runs as an independent
+//! check.
 //!
-//! The reason for a verdict is a [`NewCommandBlocker`], which concerns a command that nobody has
-//! submitted yet. A [`WaitForReply`](super::WaitForReply) concerns work that is already under way.
-//! The wait is shown as the reason for a stall only if there is no
-//! [structural blocker](Progress::structural_blocker).
+//! A verdict may name a [`NewCommandBlocker`]: what would stop a command that nobody has submitted
+//! yet. When a run comes to a halt, the user is told of that blocker if it is
+//! [structural](Progress::structural_blocker), such as a missing quorum. Otherwise they are told
+//! which reply the work under way is waiting for: see [`WaitForReply`](super::WaitForReply).
 
 mod blocker;
 mod possibilities;
@@ -130,7 +130,8 @@ fn possible_repairs(state: &State) -> Vec<Action> {
 }
 
 fn is_unblocked_after(state: &State, clock: Option<&Clock>, actions: &[Action]) -> bool {
-    // No repair decides anything, so the history needs no update.
+    // Applying actions directly to `state.world` doesn't update `state.history()`. That is harmless
+    // here, because no repair decides anything.
     let mut state = state.clone();
     for action in actions {
         if state.world.apply(action).is_err() {

@@ -18,8 +18,8 @@ pub(super) struct PossibleFutures<'a> {
     clock: Option<&'a Clock>,
     /// The first slot that no replica has performed.
     slot_out: Slot,
-    /// The configuration (set of acceptors) of `slot_out`, and those of the reconfigurations
-    /// decided from that slot on.
+    /// The configurations (sets of acceptors) that are or will be in use: the one for `slot_out`,
+    /// and one for each reconfiguration that is decided but not yet in effect.
     pub(super) configurations: Vec<Configuration>,
 }
 
@@ -27,7 +27,7 @@ impl<'a> PossibleFutures<'a> {
     pub(super) fn new(state: &'a State, clock: Option<&'a Clock>) -> Self {
         let (world, history) = (&state.world, state.history());
         let (context, replica) = (world.context(), world.most_advanced_replica());
-        let mut configurations = world.configurations_in_use();
+        let mut configurations = world.current_and_upcoming_configurations();
         for slot in history.used_slots_in(replica.slot_out..=Slot(u32::MAX)) {
             let decided = history.decided_commands_in_slot(slot);
             let first_decided_here =
@@ -114,8 +114,7 @@ impl PossibleFutures<'_> {
                 .is_none_or(|clock| clock.waits_long_enough_for_pongs(leader.id, rival, self.world))
     }
 
-    /// Returns `true` if `leader` may start an election without being provoked by a rival's future
-    /// election.
+    /// Returns `true` if `leader` may start an election even if no rival starts a new one first.
     fn may_start_election(&self, leader: &Leader) -> bool {
         let keeps_trusting = |rival| {
             !self.world.leader_state(rival).is_idle()
@@ -213,8 +212,8 @@ impl<'a> PossibleFutures<'a> {
             || slots.iter().any(|slot| self.is_open(*slot))
     }
 
-    /// Returns `true` if a thread of `leader` may reach `quorum` in `ballot`: the commander for
-    /// `slot`, or the scout if `slot` is `None`.
+    /// Returns `true` if `leader` may still get the replies that `quorum` lacks in `ballot`.
+    /// `quorum` is the tally of the commander for `slot`, or of the scout if `slot` is `None`.
     fn may_reach_quorum(
         &self,
         leader: &Leader,
@@ -232,19 +231,19 @@ impl<'a> PossibleFutures<'a> {
         quorum.with_replies_from_all_except(silent).is_reached()
     }
 
-    /// Returns `true` if `leader` may be active at some time, with a quorum for phase 2.
+    /// Returns `true` if `leader` is or may become active, and is connected to a phase 2 quorum.
     fn may_lead(&self, leader: &Leader) -> bool {
         let (world, ballot) = (self.world, leader.ballot_num);
         // With this bug, the repeated replies of a single acceptor add up to a quorum.
         if world.context().options.has_bug(Bug::CountDuplicates) {
             return self.acceptors_heard_by(leader).next().is_some();
         }
-        let reaches_quorum = |phase| {
+        let is_connected_to_quorum = |phase| {
             self.configurations
                 .iter()
                 .any(|&configuration| world.can_reach_quorum_of(leader.id, configuration, phase))
         };
-        if !reaches_quorum(Phase::Two) {
+        if !is_connected_to_quorum(Phase::Two) {
             return false;
         }
         let scout = leader.scouts.get(&ballot);
@@ -253,7 +252,8 @@ impl<'a> PossibleFutures<'a> {
             || scout.is_some_and(|scout| {
                 self.may_reach_quorum(leader, scout.quorum(world.context()), ballot, None)
             })
-            || reaches_quorum(Phase::One) && (scout.is_some() || self.may_start_election(leader))
+            || is_connected_to_quorum(Phase::One)
+                && (scout.is_some() || self.may_start_election(leader))
     }
 
     /// Returns `true` if a new command may get to `leader`, from a replica or in a `p1b`.
@@ -266,10 +266,11 @@ impl<'a> PossibleFutures<'a> {
         }
         // Phase 1 can report a command that a rival has proposed. That rival may in turn have
         // learned the command in its own phase 1, from a third leader.
-        let rivals_of = |leader| {
+        let preemptors_of = |leader| {
             self.running_leaders().filter(move |rival| self.can_be_preempted_by(leader, rival))
         };
-        let mut sources = rivals_of(leader).flat_map(|rival| chain([rival], rivals_of(rival)));
+        let mut sources =
+            preemptors_of(leader).flat_map(|rival| chain([rival], preemptors_of(rival)));
         sources.any(|source| self.has_path_from_client(source))
     }
 

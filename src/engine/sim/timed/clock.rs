@@ -1,5 +1,5 @@
-//! The virtual [`Clock`] of timed mode, which says which action is due next, and a [`Simulation`]
-//! that runs a clock without a screen.
+//! The virtual [`Clock`] of timed mode, which says which action is due next. A [`Simulation`] pairs
+//! a clock with a state, for timed runs that don't need to keep their steps.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -27,7 +27,8 @@ pub struct Clock {
     now: Duration,
     step_count: u64,
     settings: Arc<TimingSettings>,
-    /// The leaders that have yet to start their initial election, as in the paper's Figure 7.
+    /// The leaders that have yet to start their first election. In the paper's Figure 7, every
+    /// leader begins with one.
     leaders_before_first_election: OrdSet<LeaderId>,
     /// Set if the last step told a leader that an acceptor missed its `p1a`. The resend is due at
     /// once.
@@ -73,7 +74,7 @@ impl Clock {
 
     /// Returns this clock with other settings. Messages in flight keep their arrival times. A new
     /// back-off policy or base timeout restarts the failure detectors. The metrics are kept, and
-    /// record the change for the plot's time axis.
+    /// the change is recorded in them so that the throughput plot can mark when it happened.
     ///
     /// # Errors
     ///
@@ -137,8 +138,9 @@ impl Clock {
         self.metrics.measure(interval, &self.arrivals.processors)
     }
 
-    /// Returns `true` if, at `now`, no command has completed for twice the usual latency. Until a
-    /// latency is known, the threshold is one retransmission interval.
+    /// Returns `true` if, at `now`, no command has completed for too long. The threshold is twice
+    /// the usual latency, but at most four retransmission intervals. Until a latency is known, it
+    /// is one interval.
     pub fn is_stalled(&self, now: Duration) -> bool {
         let interval = self.settings.retransmission_interval();
         let threshold = match self.metrics.usual_latency() {
@@ -170,8 +172,8 @@ impl Clock {
         self.detectors.get(leader, &self.settings)
     }
 
-    /// Returns `true` if `leader`, once preempted, has a timeout longer than the silence between
-    /// the pongs of `rival`.
+    /// Returns `true` if `leader` would wait after `rival` preempts it, and `rival`'s replies to
+    /// its pings (the pongs) would come often enough to keep it from timing out.
     pub(in crate::engine::sim) fn waits_long_enough_for_pongs(
         &self,
         leader: LeaderId,
@@ -183,7 +185,8 @@ impl Clock {
         self.settings.back_off != BackOff::AtOnce && self.settings.timeout > longest_silence
     }
 
-    /// Returns `true` if `leader` may time out although `rival` replies to its pings from now on.
+    /// Returns `true` if `leader` could start an election even if `rival` answered every ping: a
+    /// reply may be late or lost, or `leader` has yet to start its first election.
     pub(in crate::engine::sim) fn may_time_out_despite_pongs(
         &self,
         leader: LeaderId,
@@ -230,7 +233,7 @@ impl Clock {
         Some((self.now.max(time), action))
     }
 
-    /// Returns a startup election, or the next command of a client with no outstanding request.
+    /// Returns a leader's first election, or else a new command from a client that is not waiting.
     fn immediate_action(&self, world: &World) -> Option<Action> {
         if let Some(&leader) = self.leaders_before_first_election.get_min() {
             return Some(Action::StartElection(leader));
@@ -328,8 +331,8 @@ impl Clock {
     }
 }
 
-/// Returns a resend of the `p1a` if `action` shows an active leader that an acceptor missed it. The
-/// sign is a `p2b` with a lower ballot than the leader's `p2a`.
+/// Returns [`Action::ResendP1a`] if `action` delivers to an active leader a `p2b` whose ballot is
+/// lower than that of its `p2a`. Such a reply means that the acceptor missed the `p1a`.
 fn reaction_to_missed_p1a(action: &Action, world: &World) -> Option<Action> {
     let Action::Deliver(Envelope {
         from: ProcessId::Acceptor(acceptor),

@@ -3,7 +3,8 @@
 //! A passive leader pings its *rival*, the leader that preempted it, and starts an election if no
 //! pong arrives in time. Under [`BackOff::Adaptive`], the timeout doubles with each preemption and
 //! shrinks by a constant with each new slot that this leader decides. That is modeled on TCP's
-//! *AIMD* (additive increase, multiplicative decrease).
+//! *AIMD* (additive increase, multiplicative decrease). The directions are swapped here, because
+//! TCP backs off by shrinking its window, and a leader by growing its timeout.
 
 use std::time::Duration;
 
@@ -15,8 +16,8 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, World};
 
-/// The additive decrease of an AIMD timeout, per command chosen. It must be small compared with a
-/// round trip. Otherwise a single command would undo a doubling.
+/// How much an adaptive timeout shrinks per command chosen. It must be small compared with a round
+/// trip. Otherwise a single command would undo a doubling.
 const AIMD_DECREASE: Duration = Duration::from_millis(10);
 
 /// The limit of an AIMD timeout, as a multiple of the base timeout.
@@ -96,6 +97,8 @@ impl FailureDetectors {
     ) -> Option<(Duration, Action)> {
         let due_actions = self.watches.iter().filter_map(|(&leader, watch)| {
             let deadline = self.get(leader, settings)?.deadline;
+            // One ballot for each leader to ping: the rival, or all the others if no rival is
+            // known. A cluster's only leader has nobody to ping.
             let monitored = world.leader_state(leader).monitored_ballots(world.context());
             if monitored.is_empty() {
                 return Some((deadline, Action::StartElection(leader)));
@@ -159,8 +162,8 @@ impl FailureDetectors {
         let is_adaptive = settings.back_off == BackOff::Adaptive;
         let timeout = self.timeout_of(leader, settings);
         match *branch {
-            HandlerBranch::Leader(LeaderBranch::PongReceived { ballot, rival })
-                if rival.is_none_or(|rival| rival == ballot) =>
+            HandlerBranch::Leader(LeaderBranch::PongReceived { ballot, rival: rival_ballot })
+                if rival_ballot.is_none_or(|rival_ballot| rival_ballot == ballot) =>
             {
                 if let Some(watch) = self.watches.get_mut(&leader) {
                     watch.unanswered_pings = 0;

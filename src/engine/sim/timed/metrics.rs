@@ -320,6 +320,7 @@ impl Metrics {
         for event in events {
             match event {
                 Event::Sent(envelope) | Event::Lost(envelope) => {
+                    // Pings, pongs and messages within one machine are not counted.
                     self.messages += u64::from(takes_service_time(envelope, self.cluster));
                 }
                 Event::Executed { branch, .. } => self.observe_branch(action, branch),

@@ -19,6 +19,7 @@ const MIN_DELAY: Duration = Duration::from_millis(1);
 #[derive(Clone, Debug)]
 struct Arrival {
     envelope: Envelope,
+    /// Whether the message will be dropped, instead of delivered, when it is due.
     is_lost: bool,
 }
 
@@ -51,8 +52,8 @@ impl ArrivalQueue {
         self.rng = Rng::new(seed);
     }
 
-    /// Keeps the sender's processor busy with `envelope`, and returns the time at which the message
-    /// can leave.
+    /// Adds the work of sending `envelope` to the sender's processor, and returns the time at which
+    /// the message can leave.
     pub(super) fn occupy_sender(
         &mut self,
         envelope: &Envelope,
@@ -103,7 +104,8 @@ impl ArrivalQueue {
         delay
     }
 
-    /// Removes the earliest copy of `envelope`, and keeps its receiver's processor busy.
+    /// Removes the earliest copy of `envelope`, and adds the work of receiving it to the receiver's
+    /// processor.
     pub(super) fn receive(
         &mut self,
         envelope: &Envelope,
@@ -124,8 +126,8 @@ impl ArrivalQueue {
         }
     }
 
-    /// Frees the processor of `machine`, and forgets the machine's messages to itself, which are
-    /// lost.
+    /// Frees the processor of `machine`, and forgets the messages that the crash removed from the
+    /// network of `world`, such as the machine's messages to itself.
     pub(super) fn observe_crash(&mut self, machine: Machine, now: Duration, world: &World) {
         self.processors.abort(machine, now);
         for (inbox_key, inbox) in &self.inboxes.clone() {
@@ -214,7 +216,7 @@ impl Processors {
         self.get(machine).busy_until
     }
 
-    /// Returns how long `machine` has been busy in all, up to `now`.
+    /// Returns the total time that `machine` has been busy up to `now`.
     pub(super) fn busy_time(&self, machine: Machine, now: Duration) -> Duration {
         let Processor { busy_until, total_service_time } = self.get(machine);
         total_service_time.saturating_sub(busy_until.saturating_sub(now))

@@ -28,8 +28,9 @@ struct Timer {
 }
 
 impl Timer {
-    /// Returns the time at which the timer expires. A leader waits for just one round trip, so it
-    /// retransmits well before the replicas and clients that are waiting for it.
+    /// Returns the time at which the timer expires. A leader's timer is shorter, because its
+    /// replies take only one round trip. It thus retransmits well before the replicas and clients
+    /// that are waiting for it.
     fn deadline(self, interval: Duration) -> Duration {
         match self.awaited {
             AwaitedReply::Response(_) | AwaitedReply::Decision(_) => self.started_at + interval,
@@ -37,8 +38,9 @@ impl Timer {
         }
     }
 
-    /// Returns the action that `process` takes when this timer fires. A leader retransmits for all
-    /// its scouts and commanders, so a thread that never finishes can't hold up the others.
+    /// Returns the action that `process` takes when this timer fires. A leader's timer tracks only
+    /// its first scout or commander, but the leader retransmits for all of them. Otherwise, if the
+    /// first never finished, the others would never get to retransmit.
     fn action(self, process: ProcessId) -> Action {
         match (process, self.awaited) {
             (ProcessId::Client(client), AwaitedReply::Response(command)) => {

@@ -34,7 +34,7 @@ pub enum BackOff {
 }
 
 impl BackOff {
-    /// Returns the policy as the screen names it, such as "retry at once".
+    /// Returns the name shown on screen, such as "retry at once".
     pub const fn label(self) -> &'static str {
         match self {
             Self::AtOnce => "retry at once",
@@ -60,10 +60,11 @@ pub struct TimingSettings {
     /// The time that an acceptor takes to write to its disk before it replies. Writes overlap with
     /// each other and with other work.
     pub disk_delay: Duration,
-    /// The interval between a passive leader's pings.
+    /// How often a passive leader pings the leaders that it monitors.
     pub ping_interval: Duration,
-    /// The base timeout: how long a monitored leader may be silent before it is suspected. It
-    /// should cover a round trip, and enough ping intervals that a ping or two may be lost.
+    /// The base timeout: how long a passive leader waits for a pong before it starts an election.
+    /// It should cover a round trip plus a few ping intervals, so that one lost ping doesn't cause
+    /// an election.
     pub timeout: Duration,
     /// The back-off policy for preempted leaders.
     pub back_off: BackOff,
@@ -85,7 +86,7 @@ impl Default for TimingSettings {
     }
 }
 
-/// One field of [`TimingSettings`] with its value. Files write it as `delay=100`.
+/// One field of [`TimingSettings`] with its value. In a file, it looks like `delay=100`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TimingSetting {
     /// [`TimingSettings::seed`]
@@ -167,13 +168,13 @@ pub enum InvalidTiming {
         /// The lowest valid value.
         min: Duration,
     },
-    /// The setting of this name is above 100%.
+    /// A percentage is above 100. The fields are the setting's name and the rejected value.
     #[error("the {0} must be from 0 to 100%, not {1}%")]
     Percentage(&'static str, u8),
 }
 
 impl TimingSettings {
-    /// The factor by which a slow machine multiplies the delay.
+    /// A message to or from a slow machine takes this many times as long to arrive.
     pub const SLOW_MACHINE_DELAY_FACTOR: u32 = 10;
 
     /// Returns every setting.
@@ -247,8 +248,8 @@ impl TimingSettings {
     /// longer if disks or processors are slow.
     ///
     /// The result is at least 400 service times, so that retries can't overload a replica. Each
-    /// retry costs it two service times (to receive and to respond), and there are at most 99
-    /// clients.
+    /// retry costs it two service times (to receive and to respond), so even the maximum of 99
+    /// clients, with one retry each, keep it busy for only half of the interval.
     pub(crate) fn retransmission_interval(&self) -> Duration {
         self.delay.max(self.disk_delay).max(self.service_time * 20) * 20
     }

@@ -170,7 +170,7 @@ impl World {
     ///
     /// # Errors
     ///
-    /// Fails if the message is not in flight, or stays within one machine.
+    /// Fails if the message is not in flight, or its sender and receiver are on the same machine.
     pub fn check_droppable(&self, envelope: &Envelope) -> Result<(), NotEnabled> {
         if !self.network.contains(envelope) {
             return Err(NotEnabled::NotInFlight(Box::new(envelope.clone())));
@@ -182,7 +182,7 @@ impl World {
     }
 
     fn crash(&mut self, machine: Machine) -> ApplyResult {
-        self.require_whole_machine(machine)?;
+        self.require_can_fail_alone(machine)?;
         if !self.is_machine_up(machine) {
             return Err(NotEnabled::AlreadyDown(machine));
         }
@@ -191,8 +191,9 @@ impl World {
     }
 
     fn restart(&mut self, machine: Machine) -> ApplyResult {
-        self.require_whole_machine(machine)?;
+        self.require_can_fail_alone(machine)?;
         self.erase_volatile_state(machine, true);
+        // If the machine hosts a leader, `processes` lists it last.
         Ok(match machine.processes().last() {
             Some(ProcessId::Leader(leader)) if self.context.options.start == LeaderStart::Run => {
                 self.start_next_election(leader)
@@ -202,7 +203,7 @@ impl World {
     }
 
     fn wipe_disk_and_restart(&mut self, machine: Machine) -> ApplyResult {
-        self.require_whole_machine(machine)?;
+        self.require_can_fail_alone(machine)?;
         let acceptor = machine.hosted_acceptor().ok_or(NotEnabled::NotAnAcceptor(machine))?;
         self.acceptors[usize::from(acceptor)].state = Arc::default();
         self.restart(machine)
@@ -225,14 +226,14 @@ impl World {
 
     fn set_partition(&mut self, partition: &Partition) -> ApplyResult {
         for machine in partition.machines_with_cut_links() {
-            self.require_whole_machine(machine)?;
+            self.require_can_fail_alone(machine)?;
         }
         self.partition = Some(partition.clone());
         Ok(Vec::new())
     }
 
     fn slow_down(&mut self, machine: Machine) -> ApplyResult {
-        self.require_whole_machine(machine)?;
+        self.require_can_fail_alone(machine)?;
         if !self.slow_machines.insert(machine) {
             return Err(NotEnabled::AlreadySlow(machine));
         }
@@ -325,7 +326,7 @@ impl World {
 
     /// Checks that `machine` exists and can fail on its own: `A0` can't if it runs on the server
     /// `S0`.
-    fn require_whole_machine(&self, machine: Machine) -> Result<(), NotEnabled> {
+    fn require_can_fail_alone(&self, machine: Machine) -> Result<(), NotEnabled> {
         self.check_exists(machine)?;
         if let Machine::Process(process) = machine
             && let Machine::Server(server) = Machine::hosting(process, self.cluster())
@@ -350,8 +351,8 @@ impl World {
 /// elections of a run.
 pub(crate) const MAX_ROUND: u32 = 1_000_000;
 
-/// The number of empty slots that a direct proposal may skip. It is limited because replicas send
-/// `learn` messages for every empty slot.
+/// How far a direct proposal may skip ahead of the slots that the existing commands could fill. It
+/// is limited because replicas send `learn` messages for every empty slot.
 const MAX_SLOT_GAP: u32 = 100;
 
 impl World {
@@ -386,8 +387,9 @@ impl World {
             command: self.find_or_add_command(&proposal.command)?,
             configuration: Configuration::Initial,
         };
-        // Unlike a replica's proposal, this one may lie beyond the window.
-        self.keep_new_configurations_after(proposal.slot);
+        // A reconfiguration must not change the acceptors of a slot that already has a proposal.
+        // The paper's `WINDOW` ensures that for replicas' proposals, but doesn't limit this one.
+        self.bar_new_configurations_through(proposal.slot);
         // A leader ignores which replica a proposal comes from.
         Ok(self.receive(ReplicaId(0).into(), proposal.leader.into(), &message))
     }
@@ -440,7 +442,8 @@ impl World {
         events: &[Event],
         after: &Self,
     ) -> bool {
-        if self.context.is_correct_paxos() && action.substitute_if_outside_fault_model().is_none() {
+        let is_within_fault_model = action.substitute_if_outside_fault_model().is_none();
+        if self.context.is_correct_paxos() && is_within_fault_model {
             return false;
         }
         let mut correct_world = self.with_correct_paxos_options();
@@ -456,7 +459,7 @@ impl World {
         let context = Arc::make_mut(&mut world.context);
         context.options.bugs.clear();
         context.options.stable.extend(StableField::STORED_BY_DEFAULT);
-        // The quorums don't intersect, so fall back to majorities.
+        // All that can still be wrong is that the quorums don't intersect. If so, use majorities.
         if !context.is_correct_paxos() {
             (context.options.phase1_quorum, context.options.phase2_quorum) = (None, None);
         }

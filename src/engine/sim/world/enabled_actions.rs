@@ -15,9 +15,9 @@ impl World {
     /// Returns the actions of `kind` that [`World::apply`] accepts, in a fixed order.
     ///
     /// Leaves out the actions with open-ended arguments: partitions, option changes, elections with
-    /// a given ballot, direct proposals, and all requests but [`Self::next_workload_request`]. Also
-    /// leaves out `Wipe`, which Paxos does not tolerate, and `Slow` and `Wait`, which only affect
-    /// timing.
+    /// a given ballot, proposals that bypass the replicas, and client requests other than
+    /// [`Self::next_workload_request`]. Also leaves out `Wipe` (erasing an acceptor's disk), which
+    /// Paxos does not tolerate, and `Slow` and `Wait`, which only affect timing.
     pub fn enabled_actions_of_kind(&self, kind: ActionKind) -> Vec<Action> {
         let cluster = self.cluster();
         let in_flight = || self.network.messages_with_copy_counts().map(|(envelope, _)| envelope);
@@ -87,7 +87,7 @@ pub enum NotEnabled {
     /// The machine to wipe has no acceptor.
     #[error("{0} is not an acceptor")]
     NotAnAcceptor(Machine),
-    /// A fault names one process of a server instead of the whole server.
+    /// A fault, such as a crash, targets a single process, but only its whole server can fail.
     #[error(
         "{process} runs on {server}: only the whole server can crash, restart or be partitioned, as in `crash {server}`"
     )]
@@ -144,8 +144,8 @@ pub enum NotEnabled {
     /// A reconfiguration command names an impossible configuration.
     #[error(transparent)]
     InvalidReconfiguration(#[from] InvalidReconfiguration),
-    /// The window can't change after a reconfiguration is requested. Otherwise replicas could
-    /// disagree on the configuration of a slot.
+    /// The paper's WINDOW can't change after a reconfiguration is requested. Otherwise replicas
+    /// could disagree on the configuration of a slot.
     #[error(
         "the window can't change once a reconfiguration has been requested: it determines \
          where a new configuration takes effect"
@@ -154,7 +154,8 @@ pub enum NotEnabled {
     /// Acceptors have nothing to retransmit.
     #[error("acceptors only reply: {0} has nothing to resend")]
     NothingToResend(ProcessId),
-    /// Only an active leader repeats its `p1a` without a scout.
+    /// The leader of an [`Action::ResendP1a`] is not active. That action repeats a `p1a` after
+    /// phase 1 is over. During phase 1, [`Action::Resend`] does so.
     #[error("{0} is not active; `resend {0}` repeats the p1a of a scout that is still running")]
     NotActive(LeaderId),
     /// The leader has no other leader to ping or suspect.
@@ -170,7 +171,7 @@ pub enum NotEnabled {
         /// The leader's `ballot_num`.
         current: Ballot,
     },
-    /// The ballot's round exceeds this limit.
+    /// The ballot's round is too high. The field is the highest round allowed.
     #[error("the round of a ballot can be at most {0}")]
     RoundTooHigh(u32),
     /// The slot of an [`Action::Propose`] is before the first slot, or far beyond the end of the
@@ -184,8 +185,8 @@ pub enum NotEnabled {
         /// The highest valid slot.
         last: Slot,
     },
-    /// An [`Action::Propose`] is combined with a reconfiguration, but only a replica knows which
-    /// configuration decides a slot.
+    /// An [`Action::Propose`] carries a reconfiguration, or comes after one was requested. The
+    /// action bypasses the replicas, and only they know which configuration decides a slot.
     #[error(
         "in a run with a reconfiguration, proposals must come from a replica; use `submit` instead"
     )]

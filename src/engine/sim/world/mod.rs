@@ -23,8 +23,8 @@ use crate::engine::protocol::{
 
 /// The state of every process and of the network. Cloning is cheap.
 ///
-/// Two worlds are equal if they have the same future, whatever led to them. What happened earlier
-/// is in [`History`](super::History).
+/// A world holds only what can affect later steps, so different runs can lead to equal worlds. What
+/// happened earlier is in [`History`](super::History).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct World {
     pub(crate) context: Arc<ProtocolContext>,
@@ -39,9 +39,9 @@ pub struct World {
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) next_workload_index: usize,
-    /// A new configuration must start after this slot, which may have a proposal even if it lies
-    /// beyond the window: [`Action::Propose`](super::Action::Propose) ignores the window, and the
-    /// window can shrink.
+    /// The highest slot that [`Action::Propose`](super::Action::Propose) has used, or that replicas
+    /// were allowed to use before `WINDOW` was changed. It may have a proposal even if it lies
+    /// beyond the current window, so a new configuration must take effect after it.
     last_slot_barred_to_new_configurations: Option<Slot>,
 }
 
@@ -237,8 +237,8 @@ fn start_processes<T>(states: impl Iterator<Item = T>) -> Vec<Process<T>> {
 
 // Who leads, and who can reach whom despite the current crashes and partition.
 impl World {
-    /// Returns the leader with the highest ballot among those that are active, or in phase 1 and
-    /// not preempted.
+    /// Returns the active or campaigning leader with the highest ballot. A leader is campaigning if
+    /// it is in phase 1 and has not been preempted.
     pub(crate) fn current_leader(&self) -> Option<&Leader> {
         self.current_leader_among(self.cluster().leaders())
     }
@@ -258,9 +258,9 @@ impl World {
     }
 
     /// Returns `true` if both processes are up and the link between them works in both directions.
-    pub fn can_reach(&self, from: impl Into<ProcessId>, to: impl Into<ProcessId>) -> bool {
-        let (from, to) = (from.into(), to.into());
-        self.can_send(from, to) && self.can_send(to, from)
+    pub fn can_reach(&self, one: impl Into<ProcessId>, other: impl Into<ProcessId>) -> bool {
+        let (one, other) = (one.into(), other.into());
+        self.can_send(one, other) && self.can_send(other, one)
     }
 
     /// Returns `true` if `leader` is up, and a running replica can send it proposals.
@@ -290,8 +290,8 @@ impl World {
         self.tally_reachable_acceptors(leader, configuration, phase).is_reached()
     }
 
-    /// Returns the count toward the quorum of `phase` if every acceptor that `leader` reaches were
-    /// to reply.
+    /// Returns the tally that `leader` would have in `phase` after hearing from every acceptor of
+    /// `configuration` that it can reach.
     pub(crate) fn tally_reachable_acceptors(
         &self,
         leader: LeaderId,

@@ -52,7 +52,7 @@ impl World {
 
     /// Returns the configuration of the first slot that no replica has performed.
     pub fn current_configuration(&self) -> Configuration {
-        self.configurations_in_use()[0]
+        self.current_and_upcoming_configurations()[0]
     }
 
     /// Returns the members of [`Self::current_configuration`].
@@ -60,7 +60,8 @@ impl World {
         self.context().acceptors_of(self.current_configuration())
     }
 
-    /// Returns the quorum that `phase` needs in [`Self::current_configuration`].
+    /// Returns the quorum that `phase` needs in [`Self::current_configuration`], as a tally with no
+    /// replies yet.
     pub fn current_quorum(&self, phase: Phase) -> QuorumTally {
         self.context().quorum(phase, self.current_configuration())
     }
@@ -70,13 +71,13 @@ impl World {
         let includes = |&configuration: &Configuration| {
             self.context().acceptors_of(configuration).contains(acceptor)
         };
-        let in_use = self.configurations_in_use();
-        if includes(&in_use[0]) {
+        let current_and_upcoming = self.current_and_upcoming_configurations();
+        if includes(&current_and_upcoming[0]) {
             return AcceptorStatus::Member;
         }
         let is_in_any_configuration = includes(&Configuration::Initial)
             || self.installed_configurations().iter().any(includes);
-        if is_in_any_configuration && !in_use.iter().any(includes) {
+        if is_in_any_configuration && !current_and_upcoming.iter().any(includes) {
             AcceptorStatus::Retired
         } else {
             AcceptorStatus::Standby
@@ -104,16 +105,16 @@ impl World {
     }
 
     /// Returns the current configuration, followed by those that have yet to take effect.
-    pub(crate) fn configurations_in_use(&self) -> Vec<Configuration> {
+    pub(crate) fn current_and_upcoming_configurations(&self) -> Vec<Configuration> {
         let slot_out = self.most_advanced_replica().slot_out;
-        let mut in_use = vec![Configuration::Initial];
+        let mut current_and_upcoming = vec![Configuration::Initial];
         for configuration in self.installed_configurations() {
             if configuration.first_slot() <= slot_out {
-                in_use.clear();
+                current_and_upcoming.clear();
             }
-            in_use.push(configuration);
+            current_and_upcoming.push(configuration);
         }
-        in_use
+        current_and_upcoming
     }
 
     /// Checks that `op`, if it is a reconfiguration, names a possible configuration.
@@ -147,7 +148,7 @@ impl World {
 
     /// Makes a reconfiguration invalid if it could take effect at or before `slot`, which may
     /// already have a proposal.
-    pub(super) fn keep_new_configurations_after(&mut self, slot: Slot) {
+    pub(super) fn bar_new_configurations_through(&mut self, slot: Slot) {
         self.last_slot_barred_to_new_configurations =
             self.last_slot_barred_to_new_configurations.max(Some(slot));
     }
@@ -159,7 +160,7 @@ impl World {
             return Err(NotEnabled::WindowIsFixed);
         }
         if !self.context.commands.is_empty() {
-            self.keep_new_configurations_after(Slot(self.end_of_window().0 - 1));
+            self.bar_new_configurations_through(Slot(self.end_of_window().0 - 1));
         }
         Ok(())
     }
