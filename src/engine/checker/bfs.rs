@@ -19,7 +19,7 @@ use crate::engine::sim::{Action, ActionKind, Envelope, Event, Predicate, State, 
 
 use super::query::{Budget, Query, SearchOutcome, SearchState};
 
-/// A state in the search, with the budget that is left on the path to it.
+/// A state in the search, and how many more actions of each kind may be taken from it.
 #[derive(Clone, Debug)]
 struct SearchNode {
     state: SearchState,
@@ -45,8 +45,8 @@ pub struct BreadthFirstSearch {
     query: Query,
     /// Kinds of message that are never delivered.
     blocked_kinds: BTreeSet<MessageKind>,
-    /// Whether the goal mentions messages. If not, the search skips drops and deliveries that have
-    /// no effect, since leaving the message in flight is equivalent.
+    /// Whether the goal mentions messages. If not, the search never drops a message, and skips any
+    /// delivery that has no effect. Leaving the message in flight is equivalent to both.
     goal_observes_network: bool,
     /// Whether the goal counts sent messages, which makes the counts part of a state's identity.
     goal_counts_messages: bool,
@@ -159,7 +159,7 @@ impl BreadthFirstSearch {
     fn replay_to_node(&mut self, mut target: NodeId) {
         let mut to_replay = Vec::new();
         while self.current_node_id() != target {
-            // A node is added after its ancestors, so the higher id is not the common ancestor.
+            // An ancestor always has a lower id, so climb from whichever node has the higher one.
             if self.current_node_id() > target {
                 self.path.pop();
             } else {
@@ -211,10 +211,11 @@ impl BreadthFirstSearch {
 
     /// Returns `true` if delivering `envelope` now is certain to lead to a visited state.
     ///
-    /// Suppose that `path` ends with deliveries to other processes, and `envelope` was in flight
-    /// before them. Those deliveries commute with that of `envelope`. The search tries deliveries
-    /// in sorted order, so if `envelope` sorts before the earliest of them, it has already been
-    /// tried in that position. This is the sleep set method of partial-order reduction.
+    /// Deliveries to different processes commute, and the search tries deliveries in sorted order.
+    /// So if two such messages `a < b` are both in flight, it tries "a, then b" first, and can skip
+    /// "b, then a". Here `envelope` is `a`, and the loop looks back along `path` for a `b`, passing
+    /// only deliveries that commute with `a`. This is the sleep set method of partial-order
+    /// reduction.
     fn was_tried_in_other_order(&self, envelope: &Envelope) -> bool {
         for ((_, before), (id, _)) in self.path.iter().zip(&self.path[1..]).rev() {
             let Action::Deliver(delivered) = self.tree.incoming_action(*id) else {
@@ -241,8 +242,8 @@ impl BreadthFirstSearch {
     ///
     /// As in TLC, only the 64-bit fingerprint is stored, so a collision would hide a state. With an
     /// ideal hash and a million states, a collision has a probability of 3e-8. Foldhash is built
-    /// for statistical quality, but proves no such bound. (`FxHasher` would have only 32 bits in a
-    /// browser.)
+    /// for statistical quality, but proves no such bound. `FxHasher` is not used for this because
+    /// it has only 32 bits in the browser build.
     fn fingerprint(&self, node: &SearchNode) -> u64 {
         let World {
             clients,

@@ -1,16 +1,17 @@
 //! A model checker that runs on the simulator's own states and actions.
 //!
-//! A [`ReachabilityCheck`] decides whether a run can reach a [`Goal`]. What it concludes is a
-//! *verdict*. If the goal is a state of the acceptors, it first looks for a [`Reason`] why not, and
-//! then tries to build a run directly. If neither works, it uses one of two searches:
+//! A [`ReachabilityCheck`] decides whether a run can reach a [`Goal`]. It first looks for a short
+//! [`Reason`] why the goal is unreachable. For a goal about the acceptors' highest pvalues, it then
+//! tries to build a run directly. If neither works, it uses one of two searches:
 //!
 //! - [`BallotSearch`] tries one ballot at a time. It covers any number of elections, but supports
 //!   only some goals, and rules a goal out only in correct Paxos.
 //! - [`BreadthFirstSearch`] tries every order of actions within a [`Budget`] of faults and
-//!   elections. It supports every goal and finds a shortest run, but finishes only small cases.
+//!   elections. It supports every goal and finds a shortest run, but is too slow for all but small
+//!   cases.
 //!
-//! A [`Verdict`] is plain data, which [`VerdictWriter`] puts into English. The caller decides how
-//! long a search runs. See `examples/counterexample.rs`.
+//! The check's result is a [`Verdict`], which [`VerdictWriter`] puts into English. The caller
+//! decides how long a search runs. See `examples/counterexample.rs`.
 
 mod ballot_search;
 mod bfs;

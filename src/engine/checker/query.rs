@@ -33,12 +33,12 @@ impl Goal {
         }
     }
 
-    /// Returns the command of a goal such as "A is chosen for slot 2" if the goal is unreachable
-    /// because no replica will propose that command again.
+    /// For a goal such as "A is chosen for slot 2", returns A if it will never be proposed for that
+    /// slot, which makes the goal unreachable.
     ///
-    /// Every replica must have performed the command and cached its result, and no proposal of it
-    /// for that slot may be left. A [`BallotSearch`](super::BallotSearch) would overlook this,
-    /// because it hands commands directly to the leaders.
+    /// This requires that every replica has performed A and cached its result, and no leader,
+    /// message or past commander has A for that slot. A [`BallotSearch`](super::BallotSearch) would
+    /// overlook this, because it hands commands directly to the leaders.
     pub fn command_never_proposed_again(&self, start: &State) -> Option<CommandId> {
         let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(name))) = *self
         else {
@@ -59,7 +59,8 @@ impl Goal {
     }
 
     /// Returns `true` if the goal needs a command that has yet to be proposed, and no replica can
-    /// reach a leader. A [`BallotSearch`](super::BallotSearch) would overlook this too.
+    /// reach a leader. A [`BallotSearch`](super::BallotSearch) would overlook this, because it
+    /// hands commands directly to the leaders.
     pub(super) fn needs_undeliverable_proposal(&self, start: &State) -> bool {
         let world = &start.world;
         if world.cluster().leaders().any(|leader| world.can_get_proposals(leader)) {
@@ -97,7 +98,7 @@ impl Goal {
         })
     }
 
-    /// Returns the ballots in which [`Self::HighestPValues`] needs votes.
+    /// Returns the ballots that a [`Self::HighestPValues`] goal mentions, and none for other goals.
     pub(super) fn named_ballots(&self) -> impl Iterator<Item = Ballot> {
         let pvalues = match self {
             Self::HighestPValues(wanted) => Some(wanted.by_acceptor.values().flatten()),
@@ -115,8 +116,8 @@ impl Goal {
     }
 }
 
-/// Returns `true` if a leader may propose the command called `name` for `slot` without hearing from
-/// a replica again.
+/// Returns `true` if a leader might still propose the command called `name` for `slot` without
+/// hearing from a replica again.
 fn can_propose_without_replicas(state: &State, slot: Slot, name: CommandName) -> bool {
     let Some(command) = state.world.context().command_named(name) else {
         return false;

@@ -1,12 +1,12 @@
 //! Exam questions of the form "can the acceptors get into this state?", and the cluster in which
-//! each is decided.
+//! each is checked.
 //!
 //! A question writes its ballots either *dotted*, as PMMC's `round.leader`, or as whole numbers
-//! without an owner, as in Lamport's Paxos. A question in whole numbers is decided from a *fresh
-//! start*: a new cluster instead of the user's current run. Its [`BallotNumbering`] leaves no
-//! ballot between `n` and `n + 1`. Unless a bug is on, the new cluster has only one leader. One is
-//! enough: by restarting between ballots, a leader can do whatever several can, as `ballot_search`
-//! shows.
+//! without an owner, as in Lamport's Paxos. A question in whole numbers is checked from a *fresh
+//! start*: a new cluster instead of the user's current run. Its [`BallotNumbering`] maps `n` and
+//! `n + 1` to consecutive ballots, so that a run can't use a ballot that has no whole number.
+//! Unless a bug is on, the new cluster has only one leader. One is enough: by restarting between
+//! ballots, a leader can do whatever several can, as `ballot_search` shows.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -21,7 +21,8 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, AskedVotes, HighestPValues, LastVotes, Setup, State, World};
 
-/// The most leaders for a question in whole numbers. Each slows the search and takes screen space.
+/// The maximum number of leaders in the cluster for a question in whole numbers. Each leader slows
+/// the search and takes screen space.
 const MAX_LEADERS: u8 = 9;
 
 /// Maps whole numbers to ballots, as Lamport does: among `k` leaders, ballot `n` is round `n / k`
@@ -32,7 +33,7 @@ pub struct BallotNumbering {
 }
 
 impl BallotNumbering {
-    /// Ballot `n` is round `n`, which only one leader uses.
+    /// Numbers a ballot by its round alone. This works if no two ballots have the same round.
     const BY_ROUND: Self = Self::for_leader_count(1);
 
     pub(super) const fn for_leader_count(leaders: u8) -> Self {
@@ -53,7 +54,7 @@ impl BallotNumbering {
 pub struct ReachQuestion {
     /// The state that is asked for.
     pub wanted: HighestPValues,
-    /// The cluster in which to decide the question, or `None` if it is about the current run.
+    /// The cluster in which to check the question, or `None` if it is about the current run.
     pub fresh_start: Option<Setup>,
     /// How the question's whole numbers map to the ballots of `wanted`, or `None` if it is dotted.
     pub numbering: Option<BallotNumbering>,
@@ -89,10 +90,11 @@ impl ReachQuestion {
     fn with_whole_number_ballots(votes: &LastVotes<u32>, world: &World) -> Self {
         let start = State::new(&fresh_setup(world, 1));
         let is_correct_paxos = start.is_ok_and(|start| BallotSearch::can_be_exhaustive(&start));
-        // With a bug, one leader is not enough: many bugs show only when leaders compete, and the
-        // search no longer restarts a leader to let it act like another.
+        // With a bug, one leader is not enough: many bugs show only when leaders compete. Also,
+        // only in correct Paxos does the search restart one leader to stand in for several.
         let leaders = if is_correct_paxos { 1 } else { competing_leader_count(votes) };
-        // This bug drops the leader's id from ballots, so only their rounds can tell them apart.
+        // `NoTiebreak` drops the leader's id from ballots, so only their rounds can tell them
+        // apart.
         let numbering = if world.context().options.has_bug(Bug::NoTiebreak) {
             BallotNumbering::BY_ROUND
         } else {
@@ -165,8 +167,8 @@ pub(super) fn format_ballot(ballot: Ballot, numbering: Option<BallotNumbering>) 
     numbering.map_or(ballot.to_string(), |numbering| numbering.number(ballot).to_string())
 }
 
-/// Returns how many leaders it takes, at least two, so that each proposes only one of the commands
-/// in `votes`. Falls back to two if [`MAX_LEADERS`] are not enough.
+/// Returns the smallest number of leaders, at least two, for which ballots with different commands
+/// in `votes` belong to different leaders. Falls back to two if [`MAX_LEADERS`] are not enough.
 fn competing_leader_count(votes: &LastVotes<u32>) -> u8 {
     let separates_commands = |&count: &u8| {
         let leader_of = |number| BallotNumbering::for_leader_count(count).ballot(number).leader;
@@ -194,8 +196,8 @@ fn fresh_setup(world: &World, leaders: u8) -> Setup {
     Setup::new(cluster, options)
 }
 
-/// Looks up the commands of `votes`, and adds the new ones to `scratch_context`. They are added
-/// starting from the lowest ballot up, so that their names can't affect the order of a search.
+/// Replaces the command names in `votes` with ids, adding unknown commands to `scratch_context`.
+/// New ids are assigned in ballot order, so that the names can't affect the order of a search.
 fn with_command_ids(
     votes: &LastVotes<Ballot>,
     mut scratch_context: ProtocolContext,

@@ -1,5 +1,6 @@
-//! Decides whether a goal is reachable, with the cheapest method that works: a [`Reason`] why not,
-//! a run that is built directly, or one of the two searches.
+//! Decides whether a goal is reachable, trying the cheapest methods first. It looks for a
+//! [`Reason`] that rules the goal out, and then tries to build a run without searching. If both
+//! fail, it runs a [`BallotSearch`], or a [`BreadthFirstSearch`] where that does not apply.
 
 use itertools::Itertools;
 
@@ -28,11 +29,13 @@ const MAX_STATES: usize = 40_000;
 pub enum Verdict {
     /// This run reaches the goal. It is empty if the start already does.
     Yes(Vec<Action>),
-    /// No run reaches the goal, even if every [`Outage`] ends. There may be a short reason.
+    /// No run reaches the goal, even if every [`Outage`] ends. Holds a short explanation, if one
+    /// was found.
     No(Option<Reason>),
     /// No run reaches the goal as long as all these outages last.
     NoDuringOutages(Vec<Outage>),
-    /// Inconclusive: the search found a run, but no replica can send this leader its proposal.
+    /// The search found a run, but only by giving this leader a proposal directly. No replica could
+    /// have sent it, so the run proves nothing.
     InconclusiveWithoutReplica(LeaderId),
     /// The search saw this many states, but not all.
     Inconclusive(usize),
@@ -71,7 +74,8 @@ impl ReachabilityCheck {
         Self { start: start.clone(), goal: goal.clone(), stage: first_stage(start, goal) }
     }
 
-    /// Does about that many [`work_units`](BallotSearch::advance). Returns the verdict once known.
+    /// Runs the check for about [`work_units`](BallotSearch::advance). Returns the verdict, or
+    /// `None` if the check needs to be advanced again.
     pub fn advance(&mut self, work_units: usize) -> Option<Verdict> {
         let outcome = match &mut self.stage {
             Stage::Done(verdict) => return Some(verdict.clone()),
@@ -136,7 +140,7 @@ fn first_stage(start: &State, goal: &Goal) -> Stage {
     }
 }
 
-/// Returns `true` if it takes no search to see that the outages rule `goal` out.
+/// Returns `true` if a quick check, without a search, shows that the outages rule out `goal`.
 fn is_blocked_by_outages(start: &State, goal: &Goal) -> bool {
     goal.needs_undeliverable_proposal(start)
         || (BallotSearch::can_be_exhaustive(start) && goal.needs_undeliverable_p2a(start))
@@ -162,7 +166,8 @@ fn fallback_search(start: &State, goal: &Goal) -> BreadthFirstSearch {
     BreadthFirstSearch::new(&start.clone().with_workload(workload), query)
 }
 
-/// Returns a leader to which `actions` hand a proposal that no replica could have sent.
+/// Returns a leader that gets a proposal directly in `actions`, although no running replica can
+/// send it one in `start`.
 fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId> {
     actions.iter().find_map(|action| {
         let Action::Propose(proposal) = action else {
@@ -175,8 +180,8 @@ fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId>
 /// Finds the outages that keep the goal out of reach. It repairs one at a time, and blames an
 /// outage if the goal might be reachable without it.
 ///
-/// Each repair comes before the first step of the search. Repairing later would reach no other
-/// states: it would only lose some messages, and the search can already leave those undelivered.
+/// It is enough to try each repair before the first step of the search. A later repair would only
+/// lose more messages, and the search gets the same effect by not delivering them.
 #[derive(Debug)]
 struct OutageDiagnosis {
     /// The start, after repairing the outages found to be irrelevant. It still can't reach the
@@ -208,8 +213,9 @@ impl OutageDiagnosis {
         match self.search_from(&repaired, goal, work_units)? {
             SearchOutcome::Exhausted => self.state = repaired,
             SearchOutcome::Found { .. } => self.blocking_outages.push(outage),
-            // The remaining searches would take as long, so all remaining outages are blamed. The
-            // verdict stays true if it lists too many.
+            // The remaining searches would take as long, so blame all untested outages.
+            // "Unreachable while all these outages last" is true even if some of them are
+            // irrelevant.
             SearchOutcome::LimitReached => {
                 self.blocking_outages.extend(self.untested_outages.drain(..).rev());
             }
@@ -263,8 +269,8 @@ fn after_repair(state: &State, outage: Outage) -> State {
 pub struct NextProposal {
     /// The acceptors from which the leader is assumed to get its quorum.
     pub quorum: QuorumTally,
-    /// In order of priority: if the leader hears from any of these acceptors, it must propose this
-    /// command.
+    /// Each case means: if the leader hears from any of these acceptors, it must propose this
+    /// command. The first case that matches applies.
     pub cases: Vec<(AcceptorSet, CommandId)>,
     /// The command that it must propose if no case applies, or `None` if it may then propose any.
     pub otherwise: Option<CommandId>,
@@ -290,7 +296,8 @@ impl NextProposal {
             return None;
         }
         let slot = world.context().options.first_slot;
-        // A chosen command binds every higher ballot, even one that hears from unnamed acceptors.
+        // A chosen command binds every higher ballot, even one that hears from acceptors that the
+        // goal doesn't mention.
         if let Some(chosen) = wanted.vote_shared_by(start.history().quorum_for_slot(slot), slot)
             && world.context().quorums_intersect()
         {

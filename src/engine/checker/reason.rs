@@ -1,30 +1,57 @@
 //! Short reasons why the acceptors can't get into a given state. Finding one takes no search.
 //!
-//! The goal, or *question*, *asks for* a highest vote, or for no vote, at some acceptors. The
-//! reasons are about the first slot, and about the votes cast so far together with those asked for.
-//! They assume correct Paxos (see [`BallotSearch::can_be_exhaustive`]), and don't depend on
-//! crashes or partitions. Finding no reason proves nothing.
+//! The user's *question* says which highest vote, if any, some of the acceptors should end up with
+//! in the first slot. We call these the votes that are *asked for*. Each reason shows that no
+//! continuation of the run so far ends that way. The reasons assume correct Paxos, and don't depend
+//! on crashes or partitions. Finding no reason proves nothing.
+//!
+//! # An example
+//!
+//! With two leaders, the first ballots are 0.0, 0.1 and 1.0. Can three acceptors end up like this?
+//!
+//! ```text
+//! A0: A in ballot 0.0      A1: B in ballot 0.1      A2: C in ballot 1.0
+//! ```
+//!
+//! No. A leader must propose the command of the highest vote that its phase 1 quorum reports. A0
+//! would report A, and A1 would report B. So to propose C, ballot 1.0 needs a quorum that misses
+//! both of them, but a majority of three can miss only one.
 //!
 //! # Why the votes in a range of ballots rule out other commands
 //!
-//! Let `f` be the number of acceptors that a phase 1 quorum can miss. A leader takes its command
-//! from the highest vote that its quorum reports. That vote's leader did the same, and so on, back
-//! to a leader that heard of no vote. A vote's *chain* is its own ballot and the ballots that its
-//! command came through.
+//! Let `f` be the number of acceptors that a phase 1 quorum can miss. Take a range of ballots, and
+//! assume for now that we know every command that is ever proposed in it. Call a command *new* if
+//! it is not one of those, and is asked for above the range. In the example, `f` is 1, and if the
+//! range is just ballot 0.0, then B and C are new.
 //!
-//! Now take a [`BallotRange`], and a vote above the range for a command that no ballot in the range
-//! has. That vote's chain has no ballot in the range. Say that the chain's lowest ballot above the
-//! range *brings in* the command: that ballot's quorum reported no vote in or above the range.
+//! Trace a new command back from a vote that is asked for above the range. That ballot's leader may
+//! have copied it from a vote in a lower ballot, whose leader may have copied it too, and so on.
+//! Stop at a leader that heard of no vote in or above the range. Its ballot *brings in* the
+//! command. That ballot is above the range, because no ballot in the range has the command.
 //!
-//! - That quorum missed every acceptor that voted in the range, so at most `f` voted there.
-//! - Let `k` different commands be brought in, the last in ballot `b`. Each of the other `k − 1` is
-//!   some acceptor's highest vote below `b`: either the vote that is asked for, or else the last
-//!   vote below `b` in that vote's chain. The quorum of `b` missed these acceptors, and also the
-//!   `m` acceptors whose last vote is in the range. No acceptor is counted twice, so
-//!   `m + k − 1 ≤ f`.
-//! - The same argument for an empty range below all ballots gives `k − 1 ≤ f`.
-//! - If the range has `u` *open* ballots, which can still get any command, these can bring in `u`
-//!   of the commands early. With `k > u`, `b` is still above the range, and the bound holds.
+//! **One new command.** The quorum that brings it in must miss every acceptor that votes in the
+//! range. So at most `f` acceptors can vote there.
+//!
+//! **Several new commands.** Suppose that there are `k`, and let `b` be the highest of the ballots
+//! that bring them in. An acceptor in the quorum of `b` reports its highest vote below `b`, which
+//! must not be in or above the range. So the quorum must miss:
+//!
+//! - The `m` acceptors that are asked to end with a vote in the range. In the example, that is A0.
+//! - For each of the other `k − 1` new commands, an acceptor whose highest vote below `b` is for
+//!   that command. If the vote that we traced is below `b`, take its acceptor: A1 in the example.
+//!   Otherwise, somewhere in the trace, a ballot above `b` copied the command from a vote below
+//!   `b`. Take the acceptor that reported this vote as its highest. Either way the vote is part of
+//!   the trace, so it is not below the range.
+//!
+//! An acceptor has only one highest vote below `b`, so none is counted twice, and `m + k − 1 ≤ f`.
+//! The example is impossible because `1 + 2 − 1 > 1`.
+//!
+//! **No range.** With an empty range below all ballots, every command that is asked for is new, and
+//! `m` is 0. So `k − 1 ≤ f`.
+//!
+//! **Open ballots.** Now let the range also have `u` *open* ballots, which have no known command
+//! and can still get one. Each of them could bring in one new command from inside the range. But if
+//! `k > u`, they can't bring in all `k`. Then `b` is still above the range, and `m + k − 1 ≤ f`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -102,7 +129,7 @@ pub enum Reason {
     /// miss a voter for each of the others, and it can't miss that many.
     TooManyCommands(BTreeSet<CommandId>),
     /// Like [`Self::TooManyCommands`], but the quorum would also have to miss a range's voters.
-    TooFewAcceptors {
+    TooManyCommandsAboveRange {
         /// The range. Only the acceptors whose last vote is in it count as its voters.
         range: BallotRange,
         /// The open ballots in the range. There are fewer of them than of `commands`.
@@ -127,12 +154,13 @@ pub enum Reason {
     },
 }
 
-/// A range of ballots in which every ballot has a known command, or will never have any.
+/// A range of ballots, with the commands and votes that are known in it, either from the run so far
+/// or from the question.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct BallotRange {
     /// The ballots. The first and the last have a vote.
     pub ballots: RangeInclusive<Ballot>,
-    /// The commands of those ballots.
+    /// The known commands of those ballots.
     pub commands: BTreeSet<CommandId>,
     /// The acceptors that vote in them.
     pub voters: AcceptorSet,
@@ -147,6 +175,8 @@ impl Reason {
         let Goal::HighestPValues(wanted) = goal else {
             return None;
         };
+        // The reasons below make the same assumptions as an exhaustive search: correct Paxos, with
+        // no reconfiguration or garbage collection.
         if !BallotSearch::can_be_exhaustive(start) {
             return None;
         }
@@ -159,7 +189,7 @@ impl Reason {
             ReasonFinder::chosen,
             ReasonFinder::every_quorum_reports,
             ReasonFinder::too_many_commands,
-            ReasonFinder::too_few_acceptors,
+            ReasonFinder::too_many_commands_above_range,
             ReasonFinder::phase1_fails,
         ];
         rules.into_iter().find_map(|rule| rule(&finder))
@@ -179,14 +209,15 @@ impl Reason {
             | Self::Chosen { .. }
             | Self::EveryQuorumReports { .. }
             | Self::TooManyCommands(_)
-            | Self::TooFewAcceptors { .. }
+            | Self::TooManyCommandsAboveRange { .. }
             | Self::NoQuorumLeft { .. }
             | Self::LeaderKeepsOwnProposal { .. } => true,
         }
     }
 }
 
-/// A question, and what is true of the first slot at the end of any run that reaches its state.
+/// A question, with the proposals and votes in the first slot that a run must contain if it is to
+/// end as the question asks.
 struct ReasonFinder<'a> {
     start: &'a State,
     wanted: &'a HighestPValues,
@@ -301,8 +332,9 @@ impl ReasonFinder<'_> {
         }
         let leader = self.world().leader_state(asked.ballot.leader);
         let proposal = *leader.proposals.get(&self.slot)?;
-        // Before its first election, a leader is not bound to its proposal: it could restart to
-        // forget the proposal, and still use `ballot_num`.
+        // A restart makes a leader forget its proposal. But if it has already sent a scout for
+        // `ballot_num`, its next election needs a higher ballot. So only then is the proposal tied
+        // to this ballot.
         let is_in_ballot = leader.has_scouted && leader.ballot_num == asked.ballot;
         let must_keep_proposal =
             is_in_ballot && proposal != asked.command && !self.may_be_reported(asked);
@@ -415,7 +447,7 @@ impl ReasonFinder<'_> {
         Some(Reason::TooManyCommands(commands))
     }
 
-    fn too_few_acceptors(&self) -> Option<Reason> {
+    fn too_many_commands_above_range(&self) -> Option<Reason> {
         self.candidate_ranges().find_map(|ballots| {
             let last_votes =
                 self.asked_votes.iter().filter(|(pvalue, _)| ballots.contains(&pvalue.ballot));
@@ -432,12 +464,14 @@ impl ReasonFinder<'_> {
                 range.voters.count(),
                 open_ballots.len(),
             )?;
-            Some(Reason::TooFewAcceptors { range, open_ballots, commands })
+            Some(Reason::TooManyCommandsAboveRange { range, open_ballots, commands })
         })
     }
 
-    /// Returns the fewest of `commands` that can't all be brought in: `k` of them, where `k > u`
-    /// and `m + k − 1 > f`. In the module's argument, `voter_count` is `m` and `open_count` is `u`.
+    /// Returns just enough of `commands` to be impossible together, or `None` if there are too few.
+    /// To bring in the last of `k` commands, a quorum must miss the range's `voter_count` voters,
+    /// and one acceptor for each other command. This holds only if the range's `open_count` open
+    /// ballots are too few to bring in all `k`.
     fn too_many_to_bring_in(
         &self,
         commands: BTreeSet<CommandId>,
@@ -456,8 +490,9 @@ impl ReasonFinder<'_> {
         })
     }
 
-    /// Returns the ranges that begin and end at a ballot with a vote, shortest first. Each acceptor
-    /// has only one last vote, so a range has at most as many voted ballots as there are acceptors.
+    /// Returns the ranges that begin and end at a ballot with a vote, shortest first. Ranges with
+    /// more such ballots than there are acceptors are not tried. That is still enough for one last
+    /// vote per acceptor.
     fn candidate_ranges(&self) -> impl Iterator<Item = RangeInclusive<Ballot>> {
         (0..self.phase1_quorum.members().count()).flat_map(|distance| {
             let ends = self.voters.keys().zip(self.voters.keys().skip(distance));

@@ -1,9 +1,9 @@
-//! Builds a run that gets the acceptors into a given state, without searching orders of messages.
+//! Builds a run that gets the acceptors into a given state, without exploring message orderings.
 //!
 //! It first finds an *outline*, which says for each ballot whom its leader hears from, what it
 //! proposes, and who votes. The outline is then played on the simulator, and is discarded unless it
 //! reaches the wanted state. A mistake here can therefore miss a run, but never return a wrong one.
-//! If a machine is down or an election is halfway done, there may be no result.
+//! It may also miss a run if, in the starting state, a machine is down or an election is under way.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,8 +21,8 @@ use crate::engine::sim::{Action, CommandArgument, DirectProposal, HighestPValues
 /// The search gives up after this many partial outlines, which take a fraction of a second.
 const MAX_PARTIAL_OUTLINES: usize = 40_000;
 
-/// Returns a run from `start` to the state `wanted`, with as few ballots as it can find, and then
-/// as few restarts. `None` does not mean that there is no such run.
+/// Returns a run from `start` to the state `wanted`. It prefers runs with fewer ballots, and among
+/// those, runs with fewer restarts. `None` does not mean that there is no such run.
 pub(super) fn build_run(start: &World, wanted: &HighestPValues) -> Option<Vec<Action>> {
     play_outline(start, &OutlineSearch::new(start, wanted).cheapest_outline()?, wanted)
 }
@@ -40,6 +40,7 @@ pub(super) fn build_run_from_summaries(
         let heard = summary.origin?.heard_from;
         ballots.push(BallotOutline {
             pvalue: summary.pvalue,
+            // The summary fixes the whole quorum, so there is no need to single out a reporter.
             source: CommandSource::Own,
             excluded_acceptors: members.filter(|acceptor| !heard.contains(acceptor)),
             voters: summary.voters,
@@ -73,18 +74,19 @@ struct BallotOutline {
 /// Where the leader of a ballot gets its command.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum CommandSource {
-    /// This acceptor reports it.
+    /// This acceptor reports the command in its `p1b`.
     Report(AcceptorId),
     /// It is the leader's own proposal, so no acceptor needs to report it.
     Own,
-    /// It is the leader's own proposal, but the leader first has to restart to forget another.
+    /// Like `Own`, but the leader must first restart to forget an earlier, different proposal.
     OwnAfterRestart,
 }
 
 /// The state that earlier ballots leave behind, as far as it affects later ones.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct StateBetweenBallots {
-    /// The votes that some phase 1 quorum would report as its highest, highest first.
+    /// The last votes that acceptors would report in a `p1b`, highest ballot first. A vote is left
+    /// out if every phase 1 quorum includes one that is listed before it.
     reports: Vec<(AcceptorId, CommandId)>,
     /// The proposal of each leader that has one. It is empty once every quorum reports a vote,
     /// because a reported command then overrides every leader's own.
@@ -94,10 +96,11 @@ struct StateBetweenBallots {
 /// An outline of the first few ballots. The derived order sorts the cheapest first.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct PartialOutline {
-    /// The number of ballots used that the wanted state does not name. This cost comes first,
-    /// because an exam question usually allows only the ballots that it names.
-    unnamed_ballot_count: usize,
+    /// How many of `ballots` do not occur in the wanted votes. This cost comes first, because an
+    /// exam question usually allows only the ballots that it mentions.
+    extra_ballot_count: usize,
     restarts: usize,
+    /// How many of [`OutlineSearch::useful_ballots`] have yet to be used or skipped.
     ballots_left: usize,
     state: StateBetweenBallots,
     ballots: Vec<BallotOutline>,
@@ -127,7 +130,7 @@ impl<'a> OutlineSearch<'a> {
     fn cheapest_outline(&self) -> Option<Vec<BallotOutline>> {
         let ballots = self.useful_ballots();
         let mut queue = BTreeSet::from([PartialOutline {
-            unnamed_ballot_count: 0,
+            extra_ballot_count: 0,
             restarts: 0,
             ballots_left: ballots.len(),
             state: self.start_state(),
@@ -147,8 +150,9 @@ impl<'a> OutlineSearch<'a> {
         None
     }
 
-    /// Returns the ballots of the wanted votes, and some unused ballots below each: one per command
-    /// and one per leader, so that every command can be proposed again and every leader can run.
+    /// Returns the ballots of the wanted votes, and the unused ballots just below each. It looks
+    /// `commands + leaders` ballots down, so that every command can be proposed again and every
+    /// leader can run.
     fn useful_ballots(&self) -> Vec<Ballot> {
         let cluster = self.start.cluster();
         let pvalues = || self.wanted_votes.iter().map(|(pvalue, _)| pvalue);
@@ -214,13 +218,13 @@ impl<'a> OutlineSearch<'a> {
             let voters = in_ballot.map(|&(_, acceptor)| acceptor).collect();
             return Vec::from_iter(self.with_ballot(outline, pvalue, voters));
         }
-        // The wanted state has no vote in this ballot. A vote here only serves to pass a command on
-        // to a later leader, and must not remain its acceptor's highest. So the voter is the next
-        // acceptor that has to vote for that command anyway.
+        // The wanted state has no vote in this ballot, so a vote here only serves to pass a command
+        // on to a later leader. The voter must vote again later, or this would remain its last
+        // vote. We pick the next acceptor that has to vote for the same command anyway.
         let mut extensions = Vec::new();
         for &(later, acceptor) in remaining_votes.iter().unique_by(|(vote, _)| vote.command) {
             let mut next = outline.clone();
-            next.unnamed_ballot_count += 1;
+            next.extra_ballot_count += 1;
             let pvalue = PValue { ballot, ..later };
             extensions.extend(self.with_ballot(next, pvalue, AcceptorSet::from_iter([acceptor])));
         }
@@ -228,7 +232,8 @@ impl<'a> OutlineSearch<'a> {
         extensions
     }
 
-    /// Adds the ballot of `pvalue`, or returns `None` if no quorum lets its leader propose that.
+    /// Extends `outline` with a ballot in which `voters` accept `pvalue`. Returns `None` if every
+    /// phase 1 quorum would force the leader to propose another command.
     fn with_ballot(
         &self,
         mut outline: PartialOutline,
@@ -312,7 +317,7 @@ impl RunBuilder {
             CommandSource::Report(acceptor) => Some(acceptor),
             CommandSource::Own | CommandSource::OwnAfterRestart => None,
         };
-        // The voters come early, because they have to adopt the ballot anyway.
+        // After the reporter, fill the quorum with voters, which have to adopt the ballot anyway.
         let members = self.world.context().acceptors_of(Configuration::Initial);
         let acceptors = reporter.into_iter().chain(outline.voters.iter()).chain(members.iter());
         for acceptor in acceptors.filter(|&acceptor| !outline.excluded_acceptors.contains(acceptor))
@@ -336,7 +341,8 @@ impl RunBuilder {
         }
     }
 
-    /// Delivers the message of `ballot` that has this `kind`, and is not about a later slot.
+    /// Delivers the message of this `kind` for `ballot`, if it is in flight. Messages about any
+    /// slot but the first are left alone.
     fn deliver(
         &mut self,
         from: impl Into<ProcessId>,

@@ -16,25 +16,25 @@ pub struct BallotSummary {
     pub pvalue: PValue,
     /// How the leader got its command, or `None` if it proposed before these steps.
     pub origin: Option<ProposalOrigin>,
-    /// The acceptors that vote for it in these steps.
+    /// The acceptors that vote for `pvalue` in these steps.
     pub voters: AcceptorSet,
-    /// The index of the step in which the last of them votes.
+    /// The index of the last step in which an acceptor votes for `pvalue`.
     pub last_step: usize,
 }
 
-/// What leads up to the proposal of a ballot, as far as it happens in the summarized steps.
+/// How a leader arrives at the command that it proposes. Only the summarized steps are covered.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct ProposalOrigin {
-    /// The earlier proposal that the leader loses in a restart.
+    /// The leader's earlier proposal, if a restart makes the leader forget it.
     pub forgotten_command: Option<CommandId>,
     /// The acceptors whose promises the scout counts. Empty if no promise arrives in these steps.
     pub heard_from: AcceptorSet,
-    /// The ballot of the highest vote that they report.
+    /// The ballot of the highest vote that those promises report.
     pub highest_reported_ballot: Option<Ballot>,
 }
 
-/// Replays `actions` from `start`, and summarizes each ballot in which they lead to a vote for the
-/// first slot, from the lowest up. With a bug or a reconfiguration, only the votes are reliable.
+/// Replays `actions` from `start`, and summarizes each ballot that gains a vote for the first slot,
+/// lowest ballot first. With a bug or a reconfiguration, only the votes are reliable.
 pub fn summarize_ballots(start: &World, actions: &[Action]) -> Vec<BallotSummary> {
     let mut world = start.clone();
     let mut summarizer = Summarizer::default();
@@ -53,8 +53,8 @@ pub fn summarize_ballots(start: &World, actions: &[Action]) -> Vec<BallotSummary
 
 #[derive(Default)]
 struct Summarizer {
-    /// The proposal that each leader has lost since it last proposed.
-    lost_proposals: BTreeMap<LeaderId, CommandId>,
+    /// The proposal that each leader has forgotten in a restart since it last proposed.
+    forgotten_commands: BTreeMap<LeaderId, CommandId>,
     /// What has happened so far in each ballot whose leader has yet to propose.
     origins_in_progress: BTreeMap<Ballot, ProposalOrigin>,
     finished_origins: BTreeMap<PValue, ProposalOrigin>,
@@ -68,7 +68,7 @@ impl Summarizer {
             if Machine::hosting(leader.into(), before.cluster()) == machine
                 && let Some(&command) = before.leader_state(leader).proposals.get(&slot)
             {
-                self.lost_proposals.insert(leader, command);
+                self.forgotten_commands.insert(leader, command);
             }
         }
     }
@@ -96,7 +96,7 @@ impl Summarizer {
             && pvalue.slot == slot
         {
             let mut origin = self.origins_in_progress.remove(&pvalue.ballot).unwrap_or_default();
-            origin.forgotten_command = self.lost_proposals.remove(&pvalue.ballot.leader);
+            origin.forgotten_command = self.forgotten_commands.remove(&pvalue.ballot.leader);
             self.finished_origins.insert(pvalue, origin);
         } else if let HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue }) = branch
             && let ProcessId::Acceptor(acceptor) = process

@@ -43,8 +43,8 @@ pub struct VerdictText {
     pub summary: String,
     /// For a "Yes", one line per ballot of the run, with the step index of the ballot's last vote.
     pub ballot_lines: Vec<(usize, String)>,
-    /// For a question about votes, a sentence on what is chosen after the run. A second sentence
-    /// says what a higher ballot then proposes, if the votes in the question determine that.
+    /// If the goal lists the acceptors' highest votes, a sentence on what is chosen after the run.
+    /// A second sentence says what a higher ballot then proposes, if those votes determine that.
     pub conclusions: Vec<String>,
 }
 
@@ -63,6 +63,12 @@ impl VerdictWriter<'_> {
             Verdict::Inconclusive(state_count) => self.write_inconclusive(*state_count),
         };
         VerdictText { summary, ..VerdictText::default() }
+    }
+
+    /// Returns `true` if no bug, unsafe storage, garbage collection or reconfiguration is in use or
+    /// has affected the run. Quorums need not intersect.
+    fn is_plain_paxos(&self) -> bool {
+        BallotSearch::can_be_exhaustive(self.start)
     }
 
     fn bug_clause(&self) -> &'static str {
@@ -92,9 +98,7 @@ impl VerdictWriter<'_> {
         let quorum = end.quorum_for_slot(slot);
         let may_have_voted = |acceptor| wanted.by_acceptor.get(&acceptor) != Some(&None);
         // A bug or a wiped disk can erase votes, so an acceptor without any may still have voted.
-        if BallotSearch::can_be_exhaustive(self.start)
-            && !quorum.with_replies_where(may_have_voted).is_reached()
-        {
+        if self.is_plain_paxos() && !quorum.with_replies_where(may_have_voted).is_reached() {
             return format!("Nothing is chosen, because no {} has voted.", quorum.noun());
         }
         let commands = match (&chosen[..], wanted.vote_shared_by(quorum, slot)) {
@@ -150,7 +154,7 @@ impl VerdictWriter<'_> {
             Goal::HighestPValues(_) => {
                 let ballots = summarize_ballots(&self.start.world, actions);
                 // A line says what a leader "must propose", which may be false with a bug.
-                if BallotSearch::can_be_exhaustive(self.start) {
+                if self.is_plain_paxos() {
                     let line =
                         |ballot: &BallotSummary| (ballot.last_step, self.ballot_line(ballot));
                     ballot_lines.extend(ballots.iter().map(line));
@@ -168,7 +172,7 @@ impl VerdictWriter<'_> {
         VerdictText { summary, ballot_lines, conclusions: self.conclusions(actions) }
     }
 
-    /// Returns `1.0: L0 hears from A0 and A1, proposes A; A0 votes.`
+    /// Describes one ballot: `1.0: L0 hears from A0 and A1, proposes A; A0 votes.`
     fn ballot_line(&self, summary: &BallotSummary) -> String {
         let (ballot, leader) =
             (self.ballot_text(summary.pvalue.ballot), summary.pvalue.ballot.leader);
@@ -212,9 +216,9 @@ impl VerdictWriter<'_> {
         let numbers = named.iter().map(|&ballot| numbering.number(ballot)).collect_vec();
         let lowest = numbers.first().copied().unwrap_or_default();
         let consecutive = (lowest..).take(numbers.len()).collect_vec();
-        // If the question names ballots 1 and 5, asking about 1 and 2 instead excludes the ballots
-        // in between. That advice is useless if the run needs a ballot below 1, or if an earlier
-        // election may already have used 2.
+        // Suggest consecutive ballots, such as 1 and 2 instead of 1 and 5, which leave no room for
+        // an unnamed ballot in between. That doesn't help if the run uses a ballot below all the
+        // named ones, or if an earlier election may already have used a suggested ballot.
         let has_had_election =
             self.start.world.leaders().iter().any(|leader| leader.state.has_scouted);
         if consecutive == numbers || used.first() < named.first() || has_had_election {
@@ -251,7 +255,7 @@ impl VerdictWriter<'_> {
             .collect();
         let mut notes = String::new();
         // With a bug on, a restart may instead be there to trigger the bug.
-        if !restarted.is_empty() && BallotSearch::can_be_exhaustive(self.start) {
+        if !restarted.is_empty() && self.is_plain_paxos() {
             let machines = join_with_and(restarted);
             notes += &format!(" This run restarts {machines} to erase an earlier proposal.");
         }
@@ -295,7 +299,8 @@ impl VerdictWriter<'_> {
     fn what_was_ruled_out(&self) -> String {
         let first_slot = Pattern::Exact(self.start.world.context().options.first_slot);
         let state = format!("a state in which {}", self.goal_clause);
-        // A reconfiguration can't affect the first slot, so only other goals assume there is none.
+        // A "No" normally assumes that there is no reconfiguration. A goal about the first slot
+        // doesn't need that assumption, because that slot always has the initial acceptors.
         let (result, assumption) = match self.goal {
             Goal::HighestPValues(_) => ("these highest pvalues", NO_WIPED_DISK),
             Goal::Predicate(Predicate::Chosen(slot, _)) if *slot == first_slot => {
@@ -371,8 +376,8 @@ impl VerdictWriter<'_> {
                 self.explain_every_quorum_reports(range, asked)
             }
             Reason::TooManyCommands(ref commands) => self.explain_too_many_commands(commands),
-            Reason::TooFewAcceptors { ref range, ref open_ballots, ref commands } => {
-                self.explain_too_few_acceptors(range, open_ballots, commands)
+            Reason::TooManyCommandsAboveRange { ref range, ref open_ballots, ref commands } => {
+                self.explain_too_many_commands_above_range(range, open_ballots, commands)
             }
             Reason::NoQuorumLeft { refusers, asked } => {
                 self.explain_no_quorum_left(refusers, asked)
@@ -390,10 +395,10 @@ impl VerdictWriter<'_> {
 
     fn explain_chosen(&self, chosen: PValue, voters: AcceptorSet, asked: PValue) -> String {
         let (command, quorum) = (chosen.command, self.quorum_noun());
-        let (all, any) = (join_with_and(voters.iter()), join_with_or(voters.iter()));
+        let (all_voters, any_voter) = (join_with_and(voters.iter()), join_with_or(voters.iter()));
         format!(
-            "{command} is chosen in ballot {} by {all}. Every {quorum} includes {any}, so ballot \
-             {} must propose {command}, not {}.",
+            "{command} is chosen in ballot {} by {all_voters}. Every {quorum} includes \
+             {any_voter}, so ballot {} must propose {command}, not {}.",
             self.ballot_text(chosen.ballot),
             self.ballot_text(asked.ballot),
             asked.command
@@ -402,13 +407,13 @@ impl VerdictWriter<'_> {
 
     fn explain_abandoned_ballot(&self, PValue { ballot, slot, .. }: PValue) -> String {
         let current = self.start.world.leader_state(ballot.leader).ballot_num;
-        let has_left = if current == ballot {
+        let status = if current == ballot {
             format!("is no longer running ballot {ballot}")
         } else {
             format!("has moved on to ballot {current}")
         };
         format!(
-            "{} {has_left}, and a leader never goes back to a ballot. It has sent no p2a \
+            "{} {status}, and a leader never goes back to a ballot. It has sent no p2a \
              for slot {slot} in {ballot}, so there is nothing to vote for.",
             ballot.leader
         )
@@ -441,26 +446,27 @@ impl VerdictWriter<'_> {
         )
     }
 
-    fn explain_too_few_acceptors(
+    /// `open_ballots` are the ballots in `range` that have no known command and can still get one.
+    fn explain_too_many_commands_above_range(
         &self,
         range: &BallotRange,
         open_ballots: &BTreeSet<Ballot>,
         commands: &BTreeSet<CommandId>,
     ) -> String {
-        let (all, any) = (join_with_and(commands), join_with_or(commands));
+        let (all_commands, any_command) = (join_with_and(commands), join_with_or(commands));
         let [first, last] = self.first_and_last_ballot(range);
         let range_sentence = match open_ballots.len() {
-            0 if first == last => format!("That ballot can't also have {any}."),
-            0 => format!("No ballot in that range can have {any}."),
+            0 if first == last => format!("That ballot can't also have {any_command}."),
+            0 => format!("No ballot in that range can have {any_command}."),
             _ => format!(
-                "In that range, only {} can have {any}, and a ballot has only one command.",
+                "In that range, only {} can have {any_command}, and a ballot has only one command.",
                 self.ballot_list(open_ballots.iter().copied())
             ),
         };
         let introduced = if open_ballots.is_empty() {
-            format!("{all} were each introduced")
+            format!("{all_commands} were each introduced")
         } else {
-            format!("at least one of {all} was introduced")
+            format!("at least one of {all_commands} was introduced")
         };
         let each = if range.voters.count() == 1 { "" } else { " each" };
         format!(
@@ -473,9 +479,9 @@ impl VerdictWriter<'_> {
         )
     }
 
-    /// Returns the last sentences of a proof that there are too many commands: the highest ballot
-    /// that introduces a command has no quorum. Its leader can't have heard from `voters`, nor from
-    /// one more acceptor for each of the `other_command_count` other commands.
+    /// Returns the end of a proof that the question asks for too many different commands. To
+    /// introduce the last command, a leader must miss all of `voters`, plus one acceptor per other
+    /// command, which leaves too few for a quorum.
     fn explain_last_command_lacks_quorum(
         &self,
         other_command_count: usize,
@@ -491,7 +497,7 @@ impl VerdictWriter<'_> {
                  votes for them"
             ),
         };
-        let missed = match (other_command_count, voters.count()) {
+        let unheard = match (other_command_count, voters.count()) {
             (1, 0) => "that acceptor".to_owned(),
             (_, 0) => "those acceptors".to_owned(),
             (1, _) => format!("that acceptor, or from {}", join_with_or(voters.iter())),
@@ -500,7 +506,7 @@ impl VerdictWriter<'_> {
         let total = self.phase1_quorum().members().count();
         format!(
             "Call the highest such ballot N. For {holders} from a ballot below N. The leader of N \
-             heard of none of these votes, so it got no promise from {missed}. That leaves {} of \
+             heard of none of these votes, so it got no promise from {unheard}. That leaves {} of \
              the {total} acceptors, which is not a {}.",
             total - voters.count() - other_command_count,
             self.quorum_noun()
@@ -531,9 +537,9 @@ impl VerdictWriter<'_> {
         self.question?.numbering
     }
 
-    /// Returns `ballot` as the question writes it. Reasons about past steps, such as
-    /// `AlreadyVoted`, don't need this: a question with whole-number ballots starts from a new
-    /// cluster.
+    /// Formats `ballot` as the question does: as a whole number or as `round.leader`. Reasons about
+    /// past steps, such as `AlreadyVoted`, format their ballots directly. They never arise with
+    /// whole numbers, because such a question starts from a new cluster.
     fn ballot_text(&self, ballot: Ballot) -> String {
         format_ballot(ballot, self.numbering())
     }

@@ -181,7 +181,7 @@ impl Case {
                 commands.iter().all(|&command| self.is_asked_above(None, command))
                     && self.leaves_no_quorum(commands.len() - 1)
             }
-            Reason::TooFewAcceptors { ref range, ref open_ballots, ref commands } => {
+            Reason::TooManyCommandsAboveRange { ref range, ref open_ballots, ref commands } => {
                 self.too_few_are_left(range, open_ballots, commands)
             }
             Reason::NoQuorumLeft { refusers, asked } => {
@@ -545,7 +545,7 @@ fn each_unused_ballot_makes_room_for_one_command() {
     let one_unused = parse_goal(&start, "A0 0.0 A, A1 1.0 A, A2 2.0 B, A3 2.1 C");
     let reason = Reason::find(&start, &one_unused);
     assert!(
-        matches!(reason, Some(Reason::TooFewAcceptors { open_ballots, .. }) if open_ballots.len() == 1)
+        matches!(reason, Some(Reason::TooManyCommandsAboveRange { open_ballots, .. }) if open_ballots.len() == 1)
     );
 }
 

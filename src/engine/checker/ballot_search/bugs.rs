@@ -1,12 +1,12 @@
-//! What the search by ballot has to try in order to expose each injected bug.
+//! What the model checker's ballot-by-ballot search has to try to expose each injected bug.
 //!
 //! Under any bug, the search tries a few elections and delayed messages. It also tries restarts if
-//! a field is missing from stable storage. With a bug on, it never calls a goal unreachable, so a
-//! mistake in this file can only make it miss a run.
+//! a crash would lose state that should be on stable storage. With a bug on, the search never
+//! claims that a goal is unreachable, so a mistake in this file can only make it miss a run.
 
 use crate::engine::protocol::{Bug, ProtocolOptions};
 
-/// Something that the search tries only if a bug needs it, because it multiplies the states.
+/// Something that the search tries only if a bug needs it, because it adds many states to explore.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum OptionalSearchFeature {
     /// One reply is delivered twice.

@@ -1,5 +1,6 @@
 //! A *fingerprint* is a hash of the part of a state on which the rest of a [`SortedRun`] depends,
-//! like a `VIEW` in TLC. The search uses it to skip runs that are equivalent to an earlier one.
+//! like a `VIEW` in the TLA+ model checker. The search uses it to skip runs that are equivalent to
+//! an earlier one.
 //!
 //! In a sorted run, the ballots take turns in increasing order, and a ballot is live as long as its
 //! messages may still be delivered. A fingerprint leaves out whatever no later step can read:
@@ -15,10 +16,10 @@
 //!   ballot, which only a bug can produce.
 //! - **The names of the acceptors**, unless the goal or a partition tells them apart.
 //!
-//! That leaves finitely many fingerprints. If two runs have the same fingerprint, the run whose
-//! turn has the lower ballot can do all that the other can, since it has at least as many unused
-//! ballots ahead of it. The tests audit this claim. Only the 64-bit hash is stored, as in the
-//! breadth-first search.
+//! That leaves finitely many fingerprints. Suppose that two runs have the same fingerprint, one in
+//! the turn of ballot 1.0 and the other in the turn of 3.0. The first can do all that the second
+//! can, since it has at least as many unused ballots ahead of it. The tests check this claim. Only
+//! the 64-bit hash is stored, as in the breadth-first search.
 
 use std::hash::{BuildHasher, Hash, Hasher};
 
@@ -57,11 +58,13 @@ impl SortedRun {
     fn hash_acceptors(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         let world = self.world();
         for (id, acceptor) in world.cluster().acceptors().zip(world.acceptors()) {
-            let wanted = match &self.pass_context.goal {
+            let wanted_vote = match &self.pass_context.goal {
                 Goal::HighestPValues(wanted) => wanted.by_acceptor.get(&id),
                 Goal::Predicate(_) | Goal::AgreementViolated => None,
             };
-            let identity = (wanted, world.partition().map(|_| id));
+            // Two acceptors are interchangeable only if the goal wants the same vote from both, and
+            // there is no partition.
+            let identity = (wanted_vote, world.partition().map(|_| id));
             let ballot = canonical.ballot_if_live(acceptor.state.ballot_num);
             let accepted = canonical.pvalues(&acceptor.state.accepted);
             hasher.add_for_acceptor(id, (identity, acceptor.up, ballot, accepted));
@@ -152,7 +155,7 @@ const fn reported_pvalues(message: &Message) -> Option<&SharedSet<PValue>> {
     }
 }
 
-/// As much of a ballot as can still make a difference.
+/// What the fingerprint records about a ballot.
 #[derive(Clone, Copy, Hash)]
 enum CanonicalBallot {
     /// The ballot's turn is over, so only its position in [`Canonicalizer::ballots`] matters.
@@ -197,14 +200,16 @@ impl<'a> Canonicalizer<'a> {
         }
     }
 
-    /// Like [`Self::ballot`], but returns `None` for a `ballot_num` that is no longer live. Every
-    /// message that can still arrive then has a higher ballot, just as if `ballot_num` were `None`.
+    /// Like [`Self::ballot`], but returns `None` if `ballot` is no longer live. Every message that
+    /// can still arrive is for a higher ballot, so an acceptor that has adopted `ballot` behaves
+    /// like one that has adopted none.
     fn ballot_if_live(&self, ballot: Option<Ballot>) -> Option<CanonicalBallot> {
         ballot.filter(|&ballot| self.run.is_ballot_live(ballot)).map(|ballot| self.ballot(ballot))
     }
 
-    // Slots are hashed by position, and the command that was already chosen is hashed as `None`.
-    // Most slots of a long run then have the same fingerprints, so only one of them is searched.
+    // A slot is hashed by its index in the pass, and the command that was chosen before the search
+    // is hashed as `None`. A pass over slot 2, where B is chosen, can then skip the runs that a
+    // pass over slot 1, where A is chosen, has already covered.
     fn slot(&self, slot: Slot) -> Option<usize> {
         self.run.pass().slots.iter().position(|&other| other == slot)
     }

@@ -1,12 +1,12 @@
 //! A search that runs one ballot at a time, in increasing order.
 //!
-//! It tries only *sorted* runs, in which each ballot has one *turn*. A message that is not
-//! delivered during its ballot's turn is never delivered. The search consists of *passes*, each
-//! with its own slots and limits.
+//! It tries only *sorted* runs, in which all the steps of a ballot come together, as its *turn*. A
+//! message that is not delivered during its ballot's turn is never delivered. The search consists
+//! of *passes*, each with its own slots and limits.
 //!
-//! Every step runs the real handlers, and a run is replayed before it is reported, so a "yes" needs
-//! no proof. A "no" rests on the argument below, in which "the start" is the state that the search
-//! begins in.
+//! Every step runs the real handlers, and a run is replayed before it is reported, so a "yes" (the
+//! goal is reachable) needs no proof. A "no" rests on the argument below, in which "the start" is
+//! the state that the search begins in.
 //!
 //! # Why sorting loses nothing
 //!
@@ -20,12 +20,13 @@
 //! 3. **Restart a leader before each new election, and let it pick the same ballot as before.** It
 //!    forgets its proposal, but change 2 hands it back. A ballot now depends on the earlier ones
 //!    only through the acceptors. The restart also ends the leader's scouts and commanders, and
-//!    drops the local messages of a colocated server. All of these belong to its lower ballots, so
-//!    change 3 goes together with change 5, which lets those ballots finish first.
-//! 4. **Delete the rejections and the crashes.** They change no acceptor. They can stop a leader,
-//!    but the leader can simply take no more steps. They also affect its next ballot, but by change
-//!    3 it picks that ballot freely. A message that a crash lost now stays in flight, and need not
-//!    be delivered.
+//!    drops the messages between processes on its machine. All of these belong to its lower
+//!    ballots. We therefore make this change together with change 5, which lets those ballots
+//!    finish first.
+//! 4. **Delete the rejections and the crashes.** Neither changes an acceptor's state. Where one
+//!    stopped a leader, that leader now simply takes no more steps in that ballot. Where one
+//!    determined the leader's next ballot, change 3 lets it pick that ballot anyway. A message that
+//!    a crash lost now stays in flight, and need not be delivered.
 //! 5. **Sort the steps by ballot.** An acceptor's `ballot_num` never decreases (invariant A1), so
 //!    each acceptor already takes its steps in that order. A reply matters only to the scout or
 //!    commander of its own ballot. Every acceptor therefore casts the same votes as before.
@@ -33,19 +34,20 @@
 //!    other `p1a` messages to after that quorum is complete, or delete them if it never is.
 //! 7. **Once a leader is active, let every acceptor that it can reach adopt its ballot.** An extra
 //!    promise shuts out only lower ballots, whose turns are over, and the unreachable acceptors
-//!    could not have voted. If the `p1a` is lost, [`Action::ResendP1a`] repeats it. The sender is
-//!    taken to be the ballot's owner, since no other leader uses that ballot.
+//!    could not have voted. If the `p1a` is lost, [`Action::ResendP1a`] repeats it. The search
+//!    always sends it from `ballot.leader`, since no other leader uses that ballot.
 //! 8. **Delete the duplicates, and resend only once, at the start.** Of the copies of a request,
 //!    keep the first that is not rejected, and its reply. A later copy changes no acceptor, and
-//!    tells the leader nothing new. The only messages that are still lost go to a machine that is
-//!    down or over a cut link, and so would every copy of them. So only those lost before the start
-//!    need resending. A `waitfor` set only shrinks, so resending at once brings back all that
-//!    resending later could.
+//!    tells the leader nothing new. After the start, a message is now lost only if it goes to a
+//!    machine that is down or over a cut link, and a resent copy would be lost too. So only the
+//!    messages lost before the start need resending. A `waitfor` set only shrinks, so a later
+//!    resend would send nothing that the first one doesn't.
 //!
 //! Changes 2 and 3 leave alone the elections that began before the start. Such a ballot gets its
-//! turn with the leader, scouts, commanders and messages that the start has. A proposal that the
-//! leader has already stored is binding there unless phase 1 reports a pvalue, as in any run: the
-//! leader ignores a second proposal, and after a restart it needs a new ballot.
+//! turn with the leader, scouts, commanders and messages that the start has. If the leader has
+//! already stored a proposal, it must use it in that ballot unless phase 1 reports a pvalue. The
+//! same holds in any run: the leader ignores a second proposal, and after a restart it needs a new
+//! ballot.
 //!
 //! `sorted_run.rs` generates the runs that are left. They have infinitely many states, but only
 //! finitely many that differ in a way that matters, as `fingerprint.rs` explains.
@@ -60,8 +62,8 @@
 //!   been turned off. Two leaders may then share a ballot.
 //! - With garbage collection, now or earlier, which breaks change 1.
 //!
-//! The search then also tries runs with a few elections and a few *late* messages, which are
-//! delivered after their ballot's turn. It can find a run, but never reports that there is none. It
+//! In the cases above, the search also tries runs with a few elections and a few *late* messages,
+//! which are delivered after their ballot's turn. It may still answer "yes", but never "no". It
 //! does not start at all in these cases:
 //!
 //! - After a reconfiguration has been submitted, since a slot's acceptors depend on other slots.
@@ -89,7 +91,8 @@ use sorted_run::{Pass, ProposalMode};
 const MAX_ELECTIONS: u8 = 3;
 /// The most messages that may be delivered after their turn, in a pass that is not exhaustive.
 const MAX_LATE_MESSAGES: u8 = 2;
-/// If the run found restarts a leader, this much more work goes into finding a run that doesn't.
+/// After finding a run that restarts a leader, the search spends at most this many work units
+/// looking for one that doesn't.
 const MAX_WORK_TO_AVOID_RESTART: usize = 50_000;
 
 /// A resumable breadth-first search over sorted runs.
@@ -106,7 +109,7 @@ pub struct BallotSearch {
     queue: VecDeque<SortedRun>,
     /// For each fingerprint, the lowest ballot in whose turn it has been seen.
     visited: FxHashMap<u64, Option<Ballot>>,
-    /// The best run so far.
+    /// The latest run found that reaches the goal. A later pass may find a more natural one.
     best_run: Option<Vec<Action>>,
     /// Whether finding no run proves that there is none.
     covers_every_run: bool,
@@ -116,8 +119,8 @@ pub struct BallotSearch {
 impl BallotSearch {
     /// Creates a search that gives up after `max_work_units` (see [`Self::advance`]).
     ///
-    /// Returns `None` if the run has a reconfiguration, or if `goal` is a predicate other than
-    /// `Active`, or `Chosen` with a slot and a command.
+    /// Returns `None` if the run has a reconfiguration, or if `goal` is an unsupported predicate.
+    /// Only two predicates are supported: `Active`, and `Chosen` with an exact slot and command.
     pub fn new(start: &State, goal: &Goal, max_work_units: usize) -> Option<Self> {
         if start.world.context().has_reconfiguration_request() {
             return None;
@@ -221,19 +224,20 @@ impl BallotSearch {
 
     fn enqueue_if_new(&mut self, run: SortedRun) {
         let fingerprint = run.fingerprint();
-        let earlier = self.visited.get(&fingerprint);
-        if earlier.is_none_or(|&turn| run.turn() < turn) {
+        let lowest_turn_seen = self.visited.get(&fingerprint);
+        if lowest_turn_seen.is_none_or(|&turn| run.turn() < turn) {
             self.visited.insert(fingerprint, run.turn());
             self.queue.push_back(run);
         }
     }
 
-    /// Makes `run` the result and returns `true`, unless it misses the goal when it is replayed
-    /// with all slots.
+    /// Replays `run` from the start, including the slots that its pass left out. If it still
+    /// reaches the goal, makes it the result and returns `true`.
     ///
     /// If the run hands a leader a command directly, or restarts a leader to erase its proposal, a
     /// few more passes look for a more natural run.
     fn record_found_run(&mut self, run: &SortedRun) -> bool {
+        // Even if the replay fails, the search can no longer claim that the goal is unreachable.
         self.covers_every_run = false;
         let Some(actions) = run.minimal_actions_from(&self.start) else {
             return false;
@@ -290,7 +294,7 @@ fn slot_groups(start: &State, goal: &Goal) -> Option<Vec<Vec<Slot>>> {
 }
 
 /// Returns the passes for a search that can't be exhaustive. Elections and late messages multiply
-/// the states, so the passes with fewer come first.
+/// the states, so the passes that allow fewer of them come first.
 fn bounded_passes(world: &World, slot_groups: &[Vec<Slot>]) -> Vec<Pass> {
     let options = &world.context().options;
     let mut budget = Budget::default();

@@ -1,9 +1,9 @@
 //! A run that is sorted by ballot, and the moves that extend it.
 //!
-//! The ballots take turns, in increasing order. A *move* is a few actions that the search takes
-//! together, such as the delivery of a request and of its reply. The [parent module](super) shows
-//! that these moves are enough: it turns any run into a sorted one by eight changes, cited here as
-//! "change 3" and so on.
+//! Each ballot gets one *turn*, in which its messages are delivered, and lower ballots go first. A
+//! *move* is a few actions that the search takes together, such as the delivery of a request and of
+//! its reply. The [parent module](super) proves that these moves miss no reachable goal. Its proof
+//! rewrites any run into a sorted one by eight changes, cited here as "change 3" and so on.
 
 use std::iter::successors;
 use std::rc::Rc;
@@ -21,12 +21,13 @@ use crate::engine::sim::{
 /// How leaders get and forget their proposals in a [`Pass`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) enum ProposalMode {
-    /// A leader restarts before each election, and is handed a command once it is active (changes 2
-    /// and 3). Only this mode can prove a goal unreachable.
+    /// A leader restarts before each election, and so forgets its proposals. Once it is active, the
+    /// search hands it a command, bypassing the replicas (changes 2 and 3). Only this mode can
+    /// prove a goal unreachable.
     Exhaustive,
     /// A leader keeps its proposals, and may be handed a command at any time in its turn.
     KeepProposals,
-    /// A leader keeps its proposals, and gets only those that replicas really send.
+    /// A leader keeps its proposals, and gets new ones only from replicas' `propose` messages.
     ThroughReplicas,
 }
 
@@ -91,10 +92,11 @@ pub struct SortedRun {
     pub(super) state: SearchState,
     pub(super) budget: Budget,
     pub(super) late_messages_left: u8,
+    /// The ballot of the latest turn, or `None` before the first.
     turn: Option<Ballot>,
     /// `false` between one turn and the next.
     pub(super) is_turn_running: bool,
-    path: Option<Rc<ActionList>>,
+    actions: Option<Rc<ActionList>>,
 }
 
 impl SortedRun {
@@ -118,9 +120,10 @@ impl SortedRun {
             state,
             turn: None,
             is_turn_running: false,
-            path: None,
+            actions: None,
         };
-        // Resending once, at the start, recovers as much as any later resending (change 8).
+        // Resend the messages that were lost before the search began. Doing so once is enough,
+        // because a later resend could bring back nothing more (change 8).
         for process in start.world.cluster().processes() {
             let mut resent = run.clone();
             let events = resent.apply(Action::Resend(process)).unwrap_or_default();
@@ -146,8 +149,8 @@ impl SortedRun {
     ///
     /// # Errors
     ///
-    /// Fails if the simulator refuses a move that the argument relies on, for example because a
-    /// ballot is too high to be picked.
+    /// Fails if the simulator refuses a move that the parent module's proof relies on, for example
+    /// because a ballot is too high to be picked.
     pub fn extensions(&self) -> Result<Vec<Self>, NotEnabled> {
         let mut runs = Vec::new();
         if self.is_turn_running {
@@ -172,7 +175,8 @@ impl SortedRun {
         Ok(runs)
     }
 
-    /// Returns the runs that begin a turn: of the next ballot in use, or of a lower, unused ballot.
+    /// Returns the runs that begin the next turn. It goes either to the next ballot that is already
+    /// in use, or to a new election with a ballot below that one.
     fn runs_starting_next_turn(&self) -> Result<Vec<Self>, NotEnabled> {
         let begin = |ballot| Self { turn: Some(ballot), is_turn_running: true, ..self.clone() };
         let in_use = self.next_ballot_in_use();
@@ -221,7 +225,7 @@ impl SortedRun {
             .min()
     }
 
-    /// Ends the turn, and discards the messages that it did not deliver.
+    /// Ends the turn, if one is running, and discards the messages that no later move may deliver.
     fn after_turn(&self) -> Self {
         let mut next = self.clone();
         next.is_turn_running = false;
@@ -231,7 +235,8 @@ impl SortedRun {
         next
     }
 
-    /// Returns one run for each leader that can start an election with the turn's ballot.
+    /// Returns one run for each leader that can start an election with the turn's ballot. Only the
+    /// ballot's owner can, unless the `NoTiebreak` bug makes leaders share ballots.
     fn runs_after_election(&self) -> Result<Vec<Self>, NotEnabled> {
         let mut runs = Vec::new();
         let Some(ballot) = self.turn.filter(|_| self.budget.allows(ActionKind::Elect)) else {
@@ -265,7 +270,7 @@ impl SortedRun {
         before_election.after(Action::StartElectionWith(ballot))
     }
 
-    /// Returns one run for each command that the turn's leader can be handed (change 2).
+    /// Returns one run for each command that the search can hand to the turn's leader (change 2).
     fn runs_after_direct_proposal(&self) -> Result<Vec<Self>, NotEnabled> {
         let mut runs = Vec::new();
         for leader in self.running_leaders().filter(|leader| self.owns_current_turn(leader.id)) {
@@ -288,14 +293,15 @@ impl SortedRun {
         Ok(runs)
     }
 
-    /// Returns the commands that the goal is about. Handlers only pass commands on, so a run with
-    /// any other command also works with one of these in its place.
+    /// Returns the commands that are worth proposing for the goal. Leaders and acceptors treat all
+    /// commands alike, so a run with any other command also works with one of these in its place.
     fn commands_to_propose(&self) -> Vec<CommandName> {
         match &self.pass_context.goal {
             Goal::Predicate(Predicate::Chosen(_, Pattern::Exact(name))) => vec![*name],
             Goal::Predicate(_) => Vec::new(),
             Goal::HighestPValues(wanted) => {
-                // Without a bug, a ballot has only one command, so the goal may dictate it.
+                // Without a bug, a ballot has only one command per slot. If the goal wants a vote
+                // for A in this turn's ballot, only A is worth proposing.
                 let turn = self.turn.filter(|_| self.pass().mode == ProposalMode::Exhaustive);
                 let named = turn.and_then(|turn| wanted.command_in_ballot(turn));
                 let commands = named.map_or_else(|| wanted.commands(), |command| [command].into());
@@ -326,7 +332,8 @@ impl SortedRun {
         runs
     }
 
-    /// Delivers `first` and the replies that it causes, such as `p1a`, `p1b` and `adopted`.
+    /// Delivers `first` and the replies that it causes, such as `p1a`, `p1b` and `adopted`. Returns
+    /// `None` if an action is refused, or if no leader or acceptor changes.
     fn after_round_trip(&self, first: &Envelope, duplicates_reply: bool) -> Option<Self> {
         let mut next = self.clone();
         let mut events = next.apply(Action::Deliver(first.clone())).ok()?;
@@ -392,6 +399,7 @@ impl SortedRun {
             .filter(|(envelope, _)| self.may_deliver(envelope))
     }
 
+    /// Returns `true` if the search may deliver this message, in this turn or in a later one.
     fn may_deliver(&self, Envelope { message, .. }: &Envelope) -> bool {
         let uses_replicas = self.pass().mode == ProposalMode::ThroughReplicas;
         match message {
@@ -416,7 +424,8 @@ impl SortedRun {
         }
     }
 
-    /// Returns `true` if an acceptor's highest pvalue is wrong, and no later vote can set it right.
+    /// Returns `true` if an acceptor's highest pvalue is not the one that the goal wants, and it is
+    /// too late to change that: for example, the wanted ballot's turn is over.
     fn can_no_longer_reach_goal(&self) -> bool {
         let Goal::HighestPValues(wanted) = &self.pass_context.goal else {
             return false;
@@ -456,7 +465,8 @@ impl SortedRun {
         &self.state.world
     }
 
-    /// Returns the units of work that a move takes, which grow with the size of the state.
+    /// Returns how much this run counts against the search's work limit. A state with more
+    /// processes and messages takes longer to handle, so it counts for more.
     pub(super) fn cost(&self) -> usize {
         let messages = self.world().network().messages_with_copy_counts().len();
         1 + (self.world().cluster().processes().count() + messages) / 24
@@ -465,7 +475,7 @@ impl SortedRun {
     fn apply(&mut self, action: Action) -> Result<Vec<Event>, NotEnabled> {
         let events = self.state.apply(&action)?;
         self.budget = self.budget.after_spending(action.kind());
-        self.path = Some(Rc::new(ActionList { last: action, earlier: self.path.take() }));
+        self.actions = Some(Rc::new(ActionList { last: action, earlier: self.actions.take() }));
         Ok(events)
     }
 
@@ -482,14 +492,15 @@ impl SortedRun {
         (before.acceptors != after.acceptors || before.leaders != after.leaders).then_some(next)
     }
 
-    /// Returns the run's necessary actions, adapted to `start`, which still has all its slots.
-    /// Returns `None` if they don't reach the goal from there.
+    /// Returns the actions that reach the goal from `start`, without the needless ones, or `None`
+    /// if replaying them fails to reach it. `start` still has the slots that the pass removed, so
+    /// each delivered message is replaced with its untrimmed version.
     pub(super) fn minimal_actions_from(&self, start: &State) -> Option<Vec<Action>> {
         let mut state = SearchState::from(start);
         let mut actions = Vec::new();
         for action in self.without_needless_actions() {
             let action = match action {
-                Action::Deliver(sent) => Action::Deliver(self.with_all_slots(sent, &state.world)?),
+                Action::Deliver(sent) => Action::Deliver(self.find_untrimmed(sent, &state.world)?),
                 other => other.clone(),
             };
             state.apply(&action).ok()?;
@@ -500,8 +511,8 @@ impl SortedRun {
 
     /// Returns the actions of the run, minus those that are not needed to reach the goal.
     fn without_needless_actions(&self) -> Vec<&Action> {
-        let path = successors(self.path.as_deref(), |path| path.earlier.as_deref());
-        let mut actions: Vec<&Action> = path.map(|path| &path.last).collect();
+        let newest_first = successors(self.actions.as_deref(), |node| node.earlier.as_deref());
+        let mut actions: Vec<&Action> = newest_first.map(|node| &node.last).collect();
         actions.reverse();
         let is_needless = |actions: &[&Action], index: usize| {
             let mut state = self.pass_context.start.clone();
@@ -521,8 +532,8 @@ impl SortedRun {
         actions
     }
 
-    /// Returns the message in `world` that equals `trimmed` once the other slots are removed.
-    fn with_all_slots(&self, trimmed: &Envelope, world: &World) -> Option<Envelope> {
+    /// Returns the message in `world` that equals `trimmed` when cut down to the pass's slots.
+    fn find_untrimmed(&self, trimmed: &Envelope, world: &World) -> Option<Envelope> {
         let matches_trimmed =
             |whole: &&Envelope| envelope_with_only_slots(whole, &self.pass().slots) == *trimmed;
         world.network().messages_on_link(trimmed.from, trimmed.to).find(matches_trimmed).cloned()
@@ -534,8 +545,8 @@ fn lowest_ballot_above(floor: Option<Ballot>, leader: LeaderId) -> Ballot {
     Ballot { seqnum, leader }
 }
 
-/// Removes all other slots from the leaders, the acceptors and the network (change 1). A move then
-/// takes no longer after a long run than after a short one.
+/// Removes every slot except `slots` from the leaders, the acceptors and the network (change 1).
+/// This keeps moves fast, however many slots were used before the search began.
 fn keep_only_slots(world: &mut World, slots: &[Slot]) {
     for acceptor in &mut world.acceptors {
         let acceptor = acceptor.state_mut();
