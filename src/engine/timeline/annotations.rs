@@ -9,7 +9,8 @@ use indexmap::IndexSet;
 use super::cursor_tree::{NodeId, ROOT};
 use super::run_tree::{RunTree, UndoGroupPosition};
 
-/// A branch: the part of a run after it forks from its parent branch.
+/// A branch: the part of a run after it forks from its parent branch. The *first branch* is the
+/// trunk of the tree, and has no parent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BranchInfo {
     /// The first node after the fork. The first branch starts at the initial state.
@@ -31,8 +32,8 @@ pub struct BranchInfo {
 impl RunTree {
     /// Returns all branches in depth-first order, earlier forks first.
     ///
-    /// At every fork, the step that was tried first continues the branch, so the list doesn't
-    /// depend on the current position.
+    /// At a fork, the step that was tried first stays in the same branch, and each alternative
+    /// starts a new one. The list therefore doesn't depend on the current position.
     pub fn branches(&self) -> Vec<BranchInfo> {
         self.split_into_branches(|node| self.first_child(node))
     }
@@ -52,7 +53,7 @@ impl RunTree {
         }
     }
 
-    /// Returns `true` if the last step, or its undo group, is the start of a named branch.
+    /// Returns `true` if the current step, or its undo group, is the start of a named branch.
     pub fn is_at_start_of_named_branch(&self) -> bool {
         let start = self
             .nodes
@@ -148,8 +149,8 @@ impl RunTree {
         }
     }
 
-    /// Returns the nodes that have a caption, on all branches. The oldest caption comes first,
-    /// except that a node always follows its ancestors.
+    /// Returns the nodes that have a caption, on all branches. They are in the order in which the
+    /// captions were added, except that an ancestor is moved ahead of its descendants.
     pub fn captioned_nodes(&self) -> impl Iterator<Item = NodeId> {
         let mut nodes = IndexSet::new();
         for &node in self.captions.keys() {
@@ -172,7 +173,7 @@ impl RunTree {
         }
     }
 
-    /// Moves back over the last step or group. Returns `false` in the initial state.
+    /// Moves back over the current step or group. Returns `false` in the initial state.
     pub fn undo(&mut self) -> bool {
         while self.continues_undo_group(self.current_node_id()) {
             self.back();
@@ -194,7 +195,7 @@ impl RunTree {
         self.nodes[node].undo_position != UndoGroupPosition::Ungrouped
     }
 
-    /// Adds the last step to the group of the step before it, if there is such a step.
+    /// Adds the current step to the group of the step before it, if there is such a step.
     pub(super) fn group_with_previous_step(&mut self) {
         if self.step_number() < 2 {
             return;
@@ -211,7 +212,7 @@ impl RunTree {
         }
     }
 
-    /// Returns the state after `step` steps of the current branch, if the branch is that long.
+    /// Returns the node after `step` steps of the current branch, if the branch is that long.
     pub fn node_at_step(&self, step: u32) -> Option<NodeId> {
         self.nodes.current_branch().get(step as usize).copied()
     }

@@ -16,7 +16,7 @@ pub struct BugFreeReplayPlan {
     pub run: RunTree,
     /// The action of the incorrect step, plus a restart if that action is a crash.
     pub actions: Vec<Action>,
-    /// The rule of Paxos that the incorrect step broke.
+    /// The rule of Paxos that the incorrect step broke, and that the replay obeys.
     pub restored_rule: &'static str,
 }
 
@@ -48,11 +48,11 @@ impl BugFreeReplayPlan {
             // Only a restart shows what survived the crash.
             actions.push(Action::Restart(machine));
         }
-        Some(Self { run, actions, restored_rule: rule_broken_by_bug(incorrect_step)? })
+        Some(Self { run, actions, restored_rule: rule_broken_by(incorrect_step)? })
     }
 }
 
-fn rule_broken_by_bug(incorrect_step: &Step) -> Option<&'static str> {
+fn rule_broken_by(incorrect_step: &Step) -> Option<&'static str> {
     if let Action::Wipe(_) = incorrect_step.action {
         return Some(Bug::Amnesia.violated_rule());
     }

@@ -23,7 +23,7 @@ struct Entry<T> {
     depth: u32,
 }
 
-/// A tree that only grows, with a cursor on one of its nodes. Clones share their nodes.
+/// A tree that only grows, with a cursor on one of its nodes. The nodes are copied on write.
 #[derive(Clone, Debug)]
 pub(super) struct Tree<T: Clone> {
     entries: Vector<Entry<T>>,
@@ -102,13 +102,12 @@ impl<T: Clone> Tree<T> {
         iter::successors(Some(node), |&id| (id != ROOT).then(|| self.parent(id)))
     }
 
-    /// Returns the ancestor of `node` at `depth`, or `node` if it is not that deep.
+    /// Returns the ancestor of `node` at `depth`, or `node` itself if its depth is at most `depth`.
     pub(super) fn ancestor_at(&self, node: NodeId, depth: u32) -> NodeId {
         self.ancestors(node).find(|&id| self.depth(id) <= depth).unwrap_or(ROOT)
     }
 
-    /// Returns the path that starts at depth `depth + 1` and ends at `node`. It is empty if `node`
-    /// is not that deep.
+    /// Returns the path from the root to `node`, keeping only the nodes deeper than `depth`.
     pub(super) fn path_deeper_than(&self, depth: u32, node: NodeId) -> Vec<NodeId> {
         let mut path: Vec<_> =
             self.ancestors(node).take_while(|&id| self.depth(id) > depth).collect();

@@ -1,7 +1,7 @@
-//! Assigns the keys 1 to 9 to the messages in flight.
+//! Assigns the keyboard's number keys, 1 to 9, to the messages in flight.
 //!
 //! A message's *digit* is the key that delivers it, and is shown beside the message. A *bundle* is
-//! a set of messages that differ only in their slot and its command, like the p2a messages that a
+//! a set of messages that differ only in their slot and command, like the p2a messages that a
 //! new leader sends to one acceptor. A bundle usually shares one digit.
 
 use std::sync::Arc;
@@ -16,6 +16,7 @@ use crate::engine::sim::Envelope;
 pub struct Bundle {
     sender_and_receiver: [ProcessId; 2],
     kind: MessageKind,
+    /// The message's ballot, and that of its request. They differ only in a rejection.
     ballots: [Option<Ballot>; 2],
 }
 
@@ -37,8 +38,8 @@ impl Bundle {
 /// - As an exception, a newly sent message gets its own digit if the bundle then has just two
 ///   messages. It loses the digit if the bundle grows to three, or if a crash or partition blocks
 ///   its delivery.
-/// - When a message is gone, its digit passes to the next message of its bundle, or else to its
-///   reply.
+/// - When a message loses its digit, usually by being delivered, the digit passes to the next
+///   message of the bundle, or else to the message's reply.
 /// - If all nine digits are in use, further messages wait for a free digit.
 #[derive(Clone, Debug, Default)]
 pub struct Digits {
@@ -52,7 +53,7 @@ impl Digits {
         Some(index as u8 + 1)
     }
 
-    /// Returns the message of each digit, in order.
+    /// Returns the messages that the keys 1 to 9 deliver, with `None` for an unused key.
     pub fn envelopes(&self) -> [Option<&Envelope>; 9] {
         self.envelopes.each_ref().map(Option::as_deref)
     }
@@ -95,9 +96,9 @@ impl Digits {
                 return true;
             };
             let (oldest, size) = bundles[&bundle];
-            let starts_pair = size == 2 && is_new;
+            let is_new_in_pair = size == 2 && is_new;
             let keeps_digit_in_pair = size == 2 && self.has_digit(envelope);
-            envelope == oldest || starts_pair || keeps_digit_in_pair
+            envelope == oldest || is_new_in_pair || keeps_digit_in_pair
         });
     }
 

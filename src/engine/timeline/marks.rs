@@ -18,7 +18,7 @@ pub struct TimelineMark {
 pub enum MarkKind {
     /// A leader started phase 1 with this ballot.
     Election(Ballot),
-    /// A quorum accepted this pvalue, which got its command chosen for the slot for the first time.
+    /// A quorum accepted this pvalue, and its command had not been chosen for the slot before.
     Chosen(PValue),
     /// A machine crashed, or was restarted while it was up.
     Crash(Machine),

@@ -14,7 +14,7 @@ use super::rows::LabelRows;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Envelope, Step, World};
 
-/// A message in flight, standing for all its identical copies.
+/// A message in flight. Identical copies count as one message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct InFlightMessage<'a> {
     /// The message with its sender and receiver.
@@ -34,7 +34,7 @@ pub(super) struct MessageQueue {
     pub(super) rows: LabelRows,
 }
 
-/// The classes of links, in the order in which their messages are delivered.
+/// The priority of the messages from one process to another. Earlier variants are delivered first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum LinkPriority {
     /// From an acceptor to a leader in phase 1.
@@ -77,8 +77,8 @@ impl MessageQueue {
         let mut next = self.clone();
         for (key, envelope) in &self.messages {
             let envelope = &**envelope;
-            // Delivering or dropping one message removes no other, so the others need no lookup in
-            // the network.
+            // An action on one message, such as a delivery, can remove only that message, so skip
+            // the lookup for the others. Other actions, such as a crash, may remove several.
             let may_be_gone = acted_on_message.is_none_or(|message| message == envelope);
             let is_gone = may_be_gone && !world.network().contains(envelope);
             if is_gone || just_sent.contains(envelope) {
@@ -106,7 +106,8 @@ impl MessageQueue {
     /// from a slowed-down node come after the others, and messages from a node that has crashed
     /// come last.
     ///
-    /// The priority depends only on the sender and the receiver, so every link stays in order.
+    /// The priority depends only on the sender and the receiver, so messages from one process to
+    /// another never overtake each other.
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
         let deliverable =
             self.messages.values().map(Arc::as_ref).filter(|envelope| !world.is_held(envelope));
@@ -131,7 +132,8 @@ impl MessageQueue {
             .values()
             .filter(|envelope| is_shown(envelope) && !world.is_held(envelope));
         self.digits = Digits::default();
-        self.digits.update(deliverable.map(|envelope| (envelope, true)).collect());
+        let is_new = true;
+        self.digits.update(deliverable.map(|envelope| (envelope, is_new)).collect());
         self.rows = LabelRows::default().updated_for(&self.digits);
     }
 }

@@ -9,7 +9,7 @@ use crate::engine::sim::Action;
 /// The steps that are to follow the current state of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Plan {
-    /// The actions that happen at once, and are undone together.
+    /// The actions that are applied right away, and are undone together.
     pub immediate: Vec<Action>,
     /// The actions that follow. The user steps through them one at a time.
     pub queued: Vec<Action>,
@@ -18,7 +18,7 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Returns the plan in which all `actions` happen at once.
+    /// Returns the plan in which all `actions` are applied right away.
     pub fn immediate(actions: Vec<Action>) -> Self {
         Self { immediate: actions, ..Self::default() }
     }
@@ -28,12 +28,13 @@ impl Plan {
         Self { queued: actions, ..Self::default() }
     }
 
-    /// Returns the plan in which the first `count` of `actions` happen at once.
+    /// Returns the plan in which the first `count` of `actions` are applied right away.
     pub fn split_at(mut actions: Vec<Action>, count: usize) -> Self {
         Self { queued: actions.split_off(count.min(actions.len())), ..Self::immediate(actions) }
     }
 
-    /// Returns a plan that queues the steps that `run` could redo, with their captions.
+    /// Returns a plan that queues the steps ahead of the current state of `run`, with their
+    /// captions. These are the steps that redo would replay.
     pub fn of_steps_ahead(run: &RunTree) -> Self {
         let mut plan = Self::default();
         let nodes = (run.step_number() + 1..).map_while(|step| run.node_at_step(step));

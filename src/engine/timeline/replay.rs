@@ -6,12 +6,13 @@
 //!
 //! - An added process imitates an old one, its [template](Templates). Its messages are delivered or
 //!   dropped together with the template's, and it joins the template's side of a partition.
-//! - A leader that reached a quorum in the original run may need more replies in the replay. They
-//!   are delivered before the next step, and are either from added acceptors or moved up from later
-//!   in the run. If there aren't enough, the replay stops early.
+//! - A leader that reached a quorum in the original run may need more replies in the replay. Before
+//!   the next step, it gets replies from added acceptors, or replies that the original delivers
+//!   only later. If there aren't enough, the replay stops early.
 //!
-//! If the original's current step is what completed the quorum, those extra replies are left for
-//! the user to step through, so the user sees that the leader would still be waiting.
+//! A run's *current step* is the one that the user is looking at, and need not be its last. If that
+//! step completed a quorum in the original, the extra replies are not delivered yet, so the user
+//! sees that the leader would still be waiting.
 
 use std::cmp::max_by_key;
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +30,7 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, Envelope, Setup, SetupError, Step, World};
 
-/// The result of replaying a run up to its current step.
+/// A run that has been replayed up to its current step, with a plan for the remaining steps.
 #[derive(Clone)]
 pub struct Replay {
     /// The new run, at the step that corresponds to the current one of the original.
@@ -37,16 +38,16 @@ pub struct Replay {
     /// The steps still to take: first the replies that `missing_quorum` lacks, and then any steps
     /// that follow the original's current step.
     pub plan: Plan,
-    /// For each step of the original, the length of the new run just before that step was replayed.
-    /// Skipped steps have an entry too. The list ends where the replay stopped.
+    /// For each step of the original, the number of steps that precede it in the replay. This
+    /// includes skipped steps and those in `plan`. The list ends where the replay stopped.
     pub length_before_each_step: Vec<u32>,
     /// The processes that no longer exist, and whose steps were therefore left out.
     pub removed_processes: BTreeSet<ProcessId>,
     /// A quorum that a leader is still waiting for at the end of `run`, in one of two cases:
     ///
     /// - The original reached this quorum, but the replay has not.
-    /// - The last step is a reply that completes the quorum in neither run, and the quorum's size
-    ///   has changed.
+    /// - The last step delivers a reply, the leader is still waiting in both runs, and the runs
+    ///   have different quorum sizes.
     pub missing_quorum: Option<MissingQuorum>,
 }
 
@@ -55,7 +56,7 @@ pub struct Replay {
 pub struct MissingQuorum {
     /// The scout or commander that needs more replies.
     pub phase_instance: PhaseInstance,
-    /// The replies that the leader has, and the number that it needs.
+    /// The tally so far: who has replied, and how many replies the leader needs.
     pub quorum: QuorumTally,
 }
 
@@ -98,7 +99,7 @@ impl Replay {
         Ok(max_by_key(with_fewer_drops, replay, |attempt| attempt.length_before_each_step.len()))
     }
 
-    /// Returns `true` unless the replay has stopped before step `number` of the original.
+    /// Returns `true` if the replay got through the first `number` steps of the original.
     pub fn reaches_step(&self, number: u32) -> bool {
         self.length_before_each_step.len() >= number as usize
     }
@@ -124,7 +125,7 @@ impl Replay {
             },
             templates: Templates::new(original.setup().cluster, setup.cluster, &steps),
             imitates_drops,
-            surplus_replies: Vec::new(),
+            postponed_replies: Vec::new(),
             last_delivery_index: deliveries.collect(),
         };
         if past.iter().try_for_each(|step| replayer.replay_step(step)).is_continue() {
@@ -163,9 +164,9 @@ struct Replayer {
     templates: Templates,
     /// Whether an added process loses a message if its template does.
     imitates_drops: bool,
-    /// The added acceptors' replies that the last step's quorum didn't need. They are delivered
-    /// before the next step.
-    surplus_replies: Vec<Action>,
+    /// Replies from added acceptors that were held back so that the original's reply could complete
+    /// the quorum. They are delivered before the next step.
+    postponed_replies: Vec<Action>,
     /// For each message, the index of the last step that delivers it in the original.
     last_delivery_index: BTreeMap<MessageKey, usize>,
 }
@@ -174,7 +175,7 @@ impl Replayer {
     /// Replays `step` of the original, after the added steps that it needs. Returns `Break` if the
     /// replay can't go on.
     fn replay_step(&mut self, step: &Step) -> ControlFlow<()> {
-        for delivery in std::mem::take(&mut self.surplus_replies) {
+        for delivery in std::mem::take(&mut self.postponed_replies) {
             _ = self.apply(delivery);
         }
         self.complete_quorum()?;
@@ -216,7 +217,8 @@ impl Replayer {
         }
     }
 
-    /// Delivers further requests and replies until `missing_quorum` is reached.
+    /// If a leader is missing a quorum, delivers requests and replies until it has one. Returns
+    /// `Break` if that is not possible.
     fn complete_quorum(&mut self) -> ControlFlow<()> {
         while let Some(MissingQuorum { phase_instance, .. }) = self.replay.missing_quorum {
             let may_help = |key: MessageKey| {
@@ -250,7 +252,7 @@ impl Replayer {
                 .mapped_to_cluster(world.cluster(), template_of)
                 .map_or(Action::Heal, Action::Partition);
         }
-        // A step can't use a command whose creation was left out.
+        // The replay stops if this action uses a command that was created by a skipped step.
         if let Action::Resubmit(_, command) = &mut action {
             let Some(id) = world.context().command_named(command.name()) else {
                 return ControlFlow::Break(());
@@ -287,13 +289,13 @@ impl Replayer {
         let template_of = |process| self.templates.template_of(process, &step.before.world);
         let actions: Vec<_> = match &step.action {
             Action::Deliver(envelope) => {
-                self.imitated_messages(envelope, template_of).map(Action::Deliver).collect()
+                self.imitations_of(envelope, template_of).map(Action::Deliver).collect()
             }
             Action::Duplicate(envelope) => {
-                self.imitated_messages(envelope, template_of).map(Action::Duplicate).collect()
+                self.imitations_of(envelope, template_of).map(Action::Duplicate).collect()
             }
             Action::Drop(envelope) if self.imitates_drops => {
-                self.imitated_messages(envelope, template_of).map(Action::Drop).collect()
+                self.imitations_of(envelope, template_of).map(Action::Drop).collect()
             }
             // A replica's resend asks for the decisions that it missed, and its imitators missed
             // them too.
@@ -321,7 +323,7 @@ impl Replayer {
                 phase_instance.missing_quorum_in(self.replay.run.world())
             });
             if missing_quorum.is_some_and(|awaited| awaited.quorum.missing_reply_count() == 1) {
-                self.surplus_replies.push(action);
+                self.postponed_replies.push(action);
             } else {
                 _ = self.apply(action);
             }
@@ -330,7 +332,7 @@ impl Replayer {
 
     /// Returns the added processes' versions of `original` that are in flight. If A3 imitates A2,
     /// for example, a p1a from L0 to A2 yields the p1a from L0 to A3.
-    fn imitated_messages(
+    fn imitations_of(
         &self,
         original: &Envelope,
         template_of: impl Fn(ProcessId) -> ProcessId,
@@ -388,8 +390,8 @@ impl Replayer {
     }
 }
 
-/// Returns `true` if two messages play the same part in the original and in the replay. A decision,
-/// p1b, p2a or p2b may have another command or other pvalues than its counterpart.
+/// Returns `true` if two messages play the same part in the original and in the replay. For a
+/// decision, p1b, p2a or p2b, the commands and reported pvalues need not match.
 fn is_counterpart(one: &Message, other: &Message) -> bool {
     let header = |message: &Message| (message.kind(), message.request_ballot(), message.slot());
     let may_contents_differ = one.request_ballot().is_some() || one.kind() == MessageKind::Decision;

@@ -20,11 +20,10 @@ use crate::engine::sim::{
 pub struct RivalCommands {
     /// The slot that both leaders want.
     pub slot: Slot,
-    /// The active leader and the rival, in that order. One acceptor votes for the active leader's
-    /// command.
+    /// The active leader, whose command gets a single vote, and then the rival.
     pub contenders: [Contender; 2],
-    /// The leaders get their commands at once. The user then steps through the single vote and the
-    /// rival's phase 1.
+    /// The steps that give the leaders their commands are applied right away. The user then steps
+    /// through the single vote and the rival's phase 1.
     pub plan: Plan,
 }
 
@@ -63,7 +62,7 @@ impl RivalCommands {
     ///
     /// # Errors
     ///
-    /// Returns what the cluster lacks.
+    /// Fails if the cluster stays busy, or lacks a leader, a rival, a voter or a way to propose.
     pub fn plan(start: &RunTree) -> Result<Self, RivalCommandsError> {
         let idle = run_until_idle(start).ok_or(RivalCommandsError::Busy)?;
         let world = idle.world();
@@ -87,8 +86,9 @@ impl RivalCommands {
         let (run, contenders) = after_proposals.ok_or(RivalCommandsError::NoProposals)?;
         let mut plan = Plan::immediate(run.actions().split_off(start.step_number() as usize));
 
-        // The voter's p2b stays in flight, so the old leader keeps waiting for it. Otherwise the
-        // rival might not ask the voter: `plan_preemption` prefers acceptors that are awaited.
+        // The rival must hear from the voter. `plan_preemption` delivers the rival's p1a first to
+        // the acceptors whose replies the old leader still awaits, so the voter's p2b is left in
+        // flight.
         let mut world = run.world().clone();
         let p2a =
             world.network().find_on_link(leader, voter, |message| message.slot() == Some(slot));

@@ -1,9 +1,9 @@
 //! Assigns a row on screen to each message in flight, so that its label doesn't jump as other
 //! messages come and go.
 //!
-//! A message is drawn beside one process, its *anchor*, with the [digit](Digits) that the user
-//! presses to deliver it. A digit keeps its row for as long as its anchor stays the same. An
-//! acceptor's reply inherits the digit of the request, so it appears where the request was:
+//! A message is drawn beside one process, its *anchor*. Its label starts with its [digit](Digits),
+//! the number key that delivers it. A digit keeps its row for as long as its anchor stays the same.
+//! An acceptor's reply inherits the digit of the request, so it appears where the request was:
 //!
 //! ```text
 //!  2▾ L1 p1a(0.1)                         2▴ p1b(0.1, []) to L1
@@ -11,8 +11,8 @@
 //! ╭ Acceptor A0 ──────────╮              ╭ Acceptor A0 ──────────╮
 //! ```
 //!
-//! A *crowd* is more messages than anyone can read. In a crowd, the screen draws most of the
-//! messages at the acceptors as dots, without text.
+//! When there are too many labels to read, we call the messages a *crowd*. The screen then draws
+//! most of the messages at the acceptors as dots, without text.
 //!
 //! The rows are stored with each state, so a state looks the same after an undo or a jump.
 
@@ -24,8 +24,8 @@ use crate::engine::sim::Envelope;
 
 /// The number of labels that fit above an acceptor on a screen of 30 rows.
 const ROWS_PER_PROCESS: u8 = 4;
-/// With more digits in use, the messages are a crowd. Six digits cover two broadcasts to three
-/// acceptors.
+/// A crowd begins when more than this many digits are in use. Six digits cover two broadcasts to
+/// three acceptors.
 const MAX_UNCROWDED_DIGITS: usize = 6;
 
 /// The row of each digit, and whether the messages are a crowd.
@@ -38,12 +38,12 @@ pub struct LabelRows {
 }
 
 impl LabelRows {
-    /// Returns the row of `digit`. Row 0 is the first to be filled.
+    /// Returns the row of `digit` (1 to 9), if it has one. Row 0 is the first to be filled.
     pub fn of(&self, digit: u8) -> Option<u8> {
         self.places[usize::from(digit) - 1].map(|(_, row)| row)
     }
 
-    /// Returns `true` if too many messages are waiting for anyone to read them all.
+    /// Returns `true` if there are too many messages in flight to show all their labels.
     pub const fn is_crowded(&self) -> bool {
         self.is_crowded
     }
@@ -55,8 +55,8 @@ impl LabelRows {
         let has_too_many_digits = anchors.iter().flatten().count() > MAX_UNCROWDED_DIGITS;
         let digits_share_an_acceptor =
             || !anchors.into_iter().flatten().filter(is_acceptor).all_unique();
-        // If a crowd ended at the threshold at which it began, the screen would flicker between
-        // labels and dots.
+        // A crowd lasts until each acceptor is down to one digit or none. If it ended as soon as
+        // the count fell back to the limit, the screen would flicker between labels and dots.
         let crowd_persists = self.is_crowded && digits_share_an_acceptor();
         let is_crowded = has_too_many_digits || crowd_persists;
         let has_crowd_ended = self.is_crowded && !is_crowded;
@@ -65,8 +65,8 @@ impl LabelRows {
         for (place, anchor) in places.iter_mut().zip(anchors) {
             place.take_if(|(old_anchor, _)| {
                 let has_left_anchor = Some(*old_anchor) != anchor;
-                // In a crowd, a small screen draws an acceptor's only label in row 0. It should
-                // stay there when the crowd ends.
+                // During a crowd, a small screen ignores these rows and draws an acceptor's only
+                // label in row 0. Assign it row 0 when the crowd ends, so that it doesn't jump.
                 let needs_first_row = has_crowd_ended && is_acceptor(old_anchor);
                 has_left_anchor || needs_first_row
             });
@@ -82,7 +82,7 @@ impl LabelRows {
     }
 }
 
-/// Returns the process beside which `envelope` is drawn while it can be delivered.
+/// Returns the anchor of a message in flight: the process beside which it is drawn.
 ///
 /// That is its receiver, except that an acceptor's reply stays where its request was.
 pub const fn anchor_in_flight(envelope: &Envelope) -> ProcessId {

@@ -38,9 +38,9 @@ const MAX_IN_FLIGHT_SUM: usize = 20_000_000;
 
 /// All runs tried from one initial state, and the current position among them.
 ///
-/// The *current branch* is the path from the initial state through the current state to where
-/// repeated [`Self::forward`] calls would end. Its steps after the current state are *ahead*.
-/// Moving along the branch and looking up its steps take constant time.
+/// The *current run* is the path from the initial state to the current state. The *current branch*
+/// is that run plus the steps *ahead*, which [`Self::forward`] would redo. Moving along the branch
+/// and looking up its steps take constant time.
 ///
 /// # Examples
 ///
@@ -218,7 +218,7 @@ impl RunTree {
         self.nodes.current().message_queue.oldest_first()
     }
 
-    /// Returns which of the keys 1 to 9 delivers which message in flight.
+    /// Returns the digits, 1 to 9, that the user can press to deliver messages in flight.
     pub fn digits(&self) -> &Digits {
         &self.nodes.current().message_queue.digits
     }
@@ -228,8 +228,8 @@ impl RunTree {
         &self.nodes.current().message_queue.rows
     }
 
-    /// Reassigns the [digits](Self::digits) from 1, to the messages that satisfy `is_shown`. New
-    /// steps from this state inherit the new digits.
+    /// Gives new [digits](Self::digits), starting at 1, to the deliverable messages that satisfy
+    /// `is_shown`. New steps from this state inherit the new digits.
     pub fn reassign_digits(&mut self, is_shown: impl Fn(&Envelope) -> bool) {
         let mut queue = self.nodes.current().message_queue.clone();
         queue.reassign_digits(self.world(), is_shown);
@@ -431,13 +431,14 @@ pub(super) enum UndoGroupPosition {
     Continuation,
 }
 
-/// A step, with the data that is derived from all the steps up to it.
+/// A state in the tree. It holds the step that led there, and data derived from the run so far.
 #[derive(Clone, Debug)]
 pub(super) struct Node {
     /// `None` for the root.
     pub(super) step: Option<Arc<Step>>,
-    /// The step as it is saved, such as `deliver L0>A1 p1a(0.0)`. It is cached because formatting a
-    /// message may scan the other messages on its link, which is too slow to repeat on every save.
+    /// The step's line in a saved run, such as `deliver L0>A1 p1a(0.0)`. It is cached because
+    /// formatting a message may scan the other messages on its link, which is too slow to repeat on
+    /// every save.
     pub(super) line: Arc<str>,
     pub(super) undo_position: UndoGroupPosition,
     /// The notable events since the root.
@@ -487,14 +488,14 @@ impl Node {
         }
     }
 
-    /// Prefixes `actions` with the time on `clock` and the settings that have changed. The first
-    /// timed step lists every setting, so that a saved run doesn't depend on the defaults.
-    fn timed_line_of_child(&self, clock: &Clock, actions: String) -> TimedLine {
+    /// Prefixes `action_text` with the time on `clock` and the settings that have changed. The
+    /// first timed step lists every setting, so that a saved run doesn't depend on the defaults.
+    fn timed_line_of_child(&self, clock: &Clock, action_text: String) -> TimedLine {
         let settings = match &self.clock_after_step {
             Some(earlier) => clock.settings().changes_since(earlier.settings()),
             None => clock.settings().all().to_vec(),
         };
-        TimedLine { time: clock.now(), settings, actions }
+        TimedLine { time: clock.now(), settings, actions: action_text }
     }
 
     pub(super) fn action(&self) -> Option<&Action> {
@@ -530,8 +531,8 @@ impl RunTree {
         Ok(())
     }
 
-    /// Returns the number of the first step that skipped over a scheduled action, such as a crash
-    /// at 90 ms while a delivery was still due at 50 ms.
+    /// Returns the number of the first step that moved the clock past a scheduled action. For
+    /// example, a crash at 90 ms does so if a delivery was still due at 50 ms.
     pub fn first_step_that_skips_time(&self) -> Option<u32> {
         let late_node = self.path_after_step(0).into_iter().find(|&id| {
             let (node, parent) = (&self.nodes[id], &self.nodes[self.nodes.parent(id)]);

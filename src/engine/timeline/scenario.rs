@@ -1,7 +1,8 @@
 //! Saves a run tree as a [`Scenario`] file or as lines of actions, and loads it again.
 //!
-//! A file calls each branch a "run", and numbers them from 0. It calls each group of steps that are
-//! undone together an "intervention".
+//! In the file format, a "run" is one branch of the tree, numbered from 0, and an "intervention" is
+//! a group of steps that are undone together. So the field `run` of a [`RunPosition`] is a branch
+//! number, whereas a variable named `run` is the whole [`RunTree`].
 
 use std::sync::Arc;
 
@@ -88,7 +89,7 @@ pub fn run_from_scenario_until_error(
     Ok((run, None))
 }
 
-/// Turns timed mode on with `settings`, or off if the list is empty. `path` locates errors.
+/// Turns timed mode on with `settings`, or off if the list is empty. Errors point to `path`.
 fn restore_timing(
     run: &mut RunTree,
     path: &FieldPath,
@@ -194,7 +195,7 @@ fn branch_action_lines(run: &RunTree, branch: &BranchInfo) -> Vec<Arc<str>> {
         .collect()
 }
 
-/// Begins the saved line of every step in an undo group except the first.
+/// The prefix of a saved line whose step is undone together with the previous step.
 const CONTINUATION_PREFIX: &str = "and ";
 
 impl RunTree {
@@ -214,8 +215,8 @@ impl RunTree {
         if text.starts_with(TimedLine::PREFIX) {
             self.apply_timed_line(&text.parse()?)?;
         } else if let Ok(action) = parse_action(text, self.world()) {
-            // A shortcut for saved runs, which have one action per line: `parse_actions` would
-            // first try each action on a copy of the world.
+            // A fast path for a single action, which is what each line of a saved run holds.
+            // `parse_actions` is slower, because it tries each action on a copy of the world.
             self.apply(action).map_err(ActionError::new)?;
         } else {
             for action in parse_actions(text, self.world())? {

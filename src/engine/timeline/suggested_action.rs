@@ -21,7 +21,7 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
     run.clock()?.next_action(run.world())
 }
 
-/// Returns the next step of the default schedule, ignoring any steps recorded after this one.
+/// Returns the next step of the default schedule. Steps that were undone have no effect on it.
 ///
 /// Messages are delivered in the following order of classes. Within a class the oldest goes first,
 /// so no message overtakes another on its link.
@@ -36,8 +36,8 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// the schedule elect a leader, retransmit what was lost, or submit the next command. A failed
 /// leader is replaced only after a ping and a timeout.
 ///
-/// That ping and timeout come before class 5, so that the new leader finds the votes as they were
-/// at the crash.
+/// The messages of crashed senders (class 5) don't delay an election, though, so that the new
+/// leader finds the votes as they were at the crash.
 ///
 /// The schedule never restarts a node or heals the network. A cluster is [stuck](Progress::Stuck)
 /// if it can decide no new command. The schedule then only delivers what is in flight, unless a
@@ -72,7 +72,8 @@ pub fn run_until_idle(run: &RunTree) -> Option<RunTree> {
 }
 
 /// Returns `true` if `action` can't help. Nothing helps a stuck cluster that can't finish any slot.
-/// A resend doesn't help if one slot blocks the log, as when a bug makes acceptors refuse to vote.
+/// A resend doesn't help if the log has stopped at a slot whose commander has given up, or in which
+/// a bug makes acceptors refuse to vote.
 fn is_futile(run: &RunTree, action: &Action) -> bool {
     let progress = Progress::of(run.state(), None);
     let has_stalled_slot =

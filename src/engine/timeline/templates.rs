@@ -25,9 +25,9 @@ pub(super) struct Templates {
 impl Templates {
     /// Picks templates for the processes that `new` adds to `old`. `steps` is the original run.
     ///
-    /// The old processes take turns as templates, so any two of three acceptors, together with
-    /// their imitators, are still a majority of five, seven or nine. The processes with the fewest
-    /// faults take the first turns, so that a fault spreads to few added processes.
+    /// Templates are assigned round-robin, so any two of three acceptors, together with their
+    /// imitators, are still a majority of five, seven or nine. The processes with the fewest faults
+    /// are assigned first, so that a fault spreads to few added processes.
     pub(super) fn new(old: Cluster, new: Cluster, steps: &[&Step]) -> Self {
         let crashed = crashed_or_restarted_processes(steps);
         let partitions =
@@ -36,7 +36,8 @@ impl Templates {
             let cut_links = count_cut_links(*process, old, &partitions);
             let has_crashed = crashed.contains(process);
             // This orders three acceptors as A2, A0, A1. With five, A3 then imitates A2, and A4
-            // imitates A0. The usual quorum, A0 and A1, thus grows to exactly three.
+            // imitates A0. Runs usually use A0 and A1 as their quorum, which thus becomes A0, A1
+            // and A4: exactly a majority of five.
             let tiebreak = (process.index() % 2, Reverse(*process));
             (cut_links, has_crashed, tiebreak)
         };

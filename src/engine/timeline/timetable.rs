@@ -1,8 +1,8 @@
 //! Plays timetables. A *timetable* is a list of lines such as `at 5s: crash leader`. Between the
 //! lines, a virtual clock picks the steps.
 //!
-//! A timetable is much shorter than a saved run, which lists every step. On the other hand, it
-//! yields other steps whenever we change how the clock schedules them.
+//! A timetable is much shorter than a saved run, which lists every step. The drawback is that a
+//! change to the clock's scheduling code can change the steps that a timetable produces.
 
 use std::time::Duration;
 
@@ -18,7 +18,8 @@ pub const MAX_TIMETABLE_TIME: Duration = Duration::from_secs(3_600);
 /// The reason why a line of a timetable could not be played.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum TimetableError {
-    /// The line's time has passed, or is beyond [`MAX_TIMETABLE_TIME`].
+    /// The line's time has passed, or is beyond [`MAX_TIMETABLE_TIME`]. The field is the current
+    /// time, which is the earliest that the line could have.
     #[error(
         "expected a time from {} to {} s; list the lines in order, as in \
          [\"at 5s: crash leader\", \"at 10s\"]",
@@ -32,7 +33,7 @@ pub enum TimetableError {
     /// An action is malformed or not enabled.
     #[error("{0}; a line that works is `at 5s: crash leader`")]
     Action(#[from] ActionError),
-    /// The run became too long before the line's time.
+    /// The run reached its limit on the number of steps or commands.
     #[error("at {:.1} s: {reason}", .time.as_secs_f64())]
     TooLong {
         /// The time of the step that was refused.
@@ -45,7 +46,7 @@ pub enum TimetableError {
 /// A run that can play a timetable: a [`RunTree`], which keeps its steps, or a [`Simulation`],
 /// which doesn't. A timetable leads to the same steps in both.
 pub trait TimedRun {
-    /// Returns the cluster in the current state, and its clock unless timed mode is off.
+    /// Returns the current world and its clock. The clock is `None` if timed mode is off.
     fn world_and_clock(&self) -> (&World, Option<&Clock>);
 
     /// Changes the settings from now on, and starts the clock if there is none.
