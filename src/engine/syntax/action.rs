@@ -1,7 +1,8 @@
 //! Parses and formats single actions, such as `elect L0` or `deliver L0>A1 p1a`.
 //!
-//! An action's first word is its *verb*. Verbs, operations such as `Put`, message kinds and node
-//! names are case-insensitive. Keys, values and the names of commands are not.
+//! An action's first word is its *verb*. Verbs, operations such as `Put`, message kinds and the
+//! names of *nodes* (processes and servers) are case-insensitive. Keys, values and the names of
+//! commands are not.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -61,7 +62,7 @@ pub fn format_action(action: &Action, world: &World) -> String {
 
 /// Parses exactly one action. Messages are looked up in the network of `world`.
 ///
-/// This does not check that the action is enabled. For user input, prefer
+/// This does not check that the action is possible in `world`. For user input, prefer
 /// [`parse_actions`](super::parse_actions), which makes that check and accepts several actions.
 ///
 /// # Errors
@@ -82,7 +83,7 @@ fn parse_action_kind(lexer: &mut Lexer<'_>, world: &World) -> Result<ActionKind,
         return Ok(ActionKind::Submit);
     }
     let verb = lexer.expect_token("an action, such as `elect L0` or `Put k1 v1`")?;
-    // The screen says "cut" and "isolate", so users may type those words for `partition`.
+    // The screen says "cut" and "isolate", but neither is a verb. Point the user to `partition`.
     if matches!(verb.to_ascii_lowercase().as_str(), "cut" | "isolate") {
         let (from, to) = if world.cluster().is_colocated { ("S0", "S1") } else { ("L0", "A0") };
         return Err(ActionError::new(format!(
@@ -127,12 +128,12 @@ fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
     if lexer.is_at_end() {
         return Ok(Action::StartElection(leader));
     }
-    let token = lexer.take_while(|_| true);
-    let ballot_text = split_into_words(token).join(".");
+    let rest = lexer.take_while(|_| true);
+    let ballot_text = split_into_words(rest).join(".");
     let from_round = ballot_text.parse().map(|seqnum| Ballot { seqnum, leader });
     let Ok(ballot) = from_round.or_else(|_| ballot_text.parse()) else {
         let example = Ballot { seqnum: 5, leader };
-        return Err(ActionError::unexpected(token, &format!("a ballot, such as `{example}`")));
+        return Err(ActionError::unexpected(rest, &format!("a ballot, such as `{example}`")));
     };
     if ballot.leader != leader {
         let own = Ballot { leader, ..ballot };
@@ -143,7 +144,8 @@ fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
     Ok(Action::StartElectionWith(ballot))
 }
 
-/// Parses the process that resends, as in `R0`, or `L0 A2` for only L0's `p1a` to A2.
+/// Parses the arguments of `resend`: a process, such as `R0`, or a leader and an acceptor. `resend
+/// L0 A2` resends only L0's `p1a` to A2.
 fn parse_resend(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
     Ok(match lexer.expect_node_id("a process, such as `L0`")? {
         ProcessId::Leader(leader) if !lexer.is_at_end() => {
@@ -294,8 +296,8 @@ fn parse_partition(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, Ac
     Ok(partition)
 }
 
-/// Parses groups separated by `|`, or senders and receivers separated by `>`. A single group is cut
-/// off from the rest of the cluster.
+/// Parses groups separated by `|`, or senders and receivers separated by `>`. If there is only one
+/// group, as in `partition L0 A0`, the rest of the cluster forms a second group.
 fn parse_cut(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
     let mut seen = BTreeSet::new();
     let first = parse_partition_group(lexer, world, &mut seen)?;

@@ -48,7 +48,7 @@ pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionErr
 /// # Errors
 ///
 /// Also fails if `propose` would create a command `a` while `A` exists, which is probably a typo.
-/// Files skip this check, so that a saved run always loads.
+/// Actions read from a file are not checked for this, so that a saved run always loads.
 pub fn parse_typed_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionError> {
     let actions = parse_actions(text, world)?;
     let mut world = world.clone();
@@ -246,7 +246,8 @@ fn shorthand_candidates(steps: &[&Step]) -> Vec<String> {
     candidates
 }
 
-/// If `step` delivers a p1a or p2a, returns "phase1" or "phase2", the sender and the receiver.
+/// Returns `("phase1", sender, receiver)` if `step` delivers a `p1a`, and likewise with `"phase2"`
+/// for a `p2a`.
 fn delivered_request(step: &Step) -> Option<(&'static str, LeaderId, AcceptorId)> {
     let Action::Deliver(envelope) = &step.action else {
         return None;
@@ -270,7 +271,7 @@ fn count_steps_replaced_by(line: &str, steps: &[&Step]) -> Option<usize> {
     for action in &actions {
         world.apply(action).ok()?;
     }
-    // The lines are used in generated lessons, where each page narrates its last step. `line` may
-    // therefore reorder the other steps, but not the last.
+    // A generated lesson page runs these lines and then narrates the last step. `line` must
+    // therefore end with the same step as the original, although it may reorder the others.
     (actions.last() == Some(&last.action) && world == last.after.world).then_some(actions.len())
 }

@@ -8,10 +8,10 @@ use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
 use crate::engine::wording::truncate;
 
-/// Longer messages are truncated, because they may quote arbitrary input.
+/// The width at which a [`FileError`]'s message is truncated, since it may quote arbitrary input.
 const MAX_MESSAGE_WIDTH: usize = 500;
 
-/// Longer quotations are truncated, so that the rest of the message stays visible.
+/// The width at which quoted input is truncated, so that the rest of the message stays visible.
 const MAX_QUOTE_WIDTH: usize = 40;
 
 /// An error in the text of an action, such as `deliver L0>A1 p1a`.
@@ -28,8 +28,7 @@ impl ActionError {
         Self { message }
     }
 
-    /// Says that `expected` should have come instead of `found`, which is empty at the end of the
-    /// input.
+    /// Creates the error "expected …, but found …". An empty `found` means that the input ended.
     pub(super) fn unexpected(found: &str, expected: &str) -> Self {
         if found.is_empty() {
             return Self::new(format!("expected {expected}"));
@@ -38,7 +37,8 @@ impl ActionError {
         Self::new(format!("expected {expected}, but found {found}"))
     }
 
-    /// Says that `typed` is not among `names`. `kind` says what they name, such as "action".
+    /// Creates the error for a word, `typed`, that is not one of the valid `names`. `kind` is the
+    /// noun in "unknown action" or "unknown option".
     pub(super) fn unknown_name<'a>(
         kind: &str,
         typed: &str,
@@ -199,16 +199,16 @@ impl From<ron::error::Position> for TextPosition {
     }
 }
 
-/// Longer input is truncated, because edit distance takes quadratic time.
+/// How many characters [`did_you_mean`] compares at most. Edit distance takes quadratic time.
 const MAX_COMPARED_CHARS: usize = 200;
 
-/// A shorter prefix is too ambiguous to complete.
+/// The shortest prefix that [`did_you_mean`] completes: `del` suggests `deliver`, but `de` doesn't.
 const MIN_PREFIX_LEN: usize = 3;
 
 /// Returns the name that the user probably meant, ignoring case.
 ///
-/// This is the closest name that differs in at most a third of the typed characters, or else the
-/// first name that starts with `typed`.
+/// This is the closest name by edit distance, allowing one edit for every three typed characters
+/// (and at least one). If no name is that close, it is the first name that starts with `typed`.
 pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let typed = lowercase_and_truncate(typed);
     let names: Vec<&str> = names.into_iter().collect();

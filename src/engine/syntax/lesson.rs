@@ -19,7 +19,7 @@ use crate::engine::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions
 use crate::engine::sim::Setup;
 use crate::engine::wording::truncate;
 
-/// Large enough even if the longest possible run is converted into a lesson.
+/// A run can be converted into a lesson. This limit leaves room for the longest possible run.
 const MAX_FILE_BYTES: usize = 4 << 20;
 const MAX_PAGES: usize = 200;
 /// Students answer with the keys 1 to 9, and the right answer takes one of them.
@@ -60,8 +60,8 @@ pub struct Lesson {
     /// The terms that the lesson introduces.
     #[serde(default)]
     pub new_terms: Vec<LessonText>,
-    /// Names for the Paxos commands of each run, in order of creation. Once these are used up,
-    /// commands are named with letters.
+    /// Names for the Paxos commands, in order of creation. Once these are used up, commands are
+    /// named with letters. A page that starts a new run begins again with the first name.
     #[serde(default)]
     pub names: Vec<CommandName>,
     /// What to display, such as `leaders.active` or `chosen`. `None` means the default view.
@@ -88,7 +88,7 @@ pub fn is_valid_lesson_id(id: &str) -> bool {
     !id.is_empty() && id.len() <= MAX_ID_LEN && id.chars().all(is_allowed)
 }
 
-fn check_choices(question: &QuestionSpec, path: &FieldPath) -> Result<(), FieldError> {
+fn check_answers(question: &QuestionSpec, path: &FieldPath) -> Result<(), FieldError> {
     if question.wrong.len() > MAX_WRONG_ANSWERS {
         let message = format!("a question can have at most {MAX_WRONG_ANSWERS} wrong answers");
         return Err(path.join_field("wrong").error(message));
@@ -184,15 +184,15 @@ impl Lesson {
             return Err(FieldPath::ROOT.join_field("pages").error(message));
         }
         self.check_page_limits()?;
-        self.check_shown_items_exist()
+        self.check_shows_lists()
     }
 
-    /// Limits each page's answers and panels, because long lists are slow to lay out.
+    /// Checks each page's answers and its number of panels. Long lists would be slow to lay out.
     fn check_page_limits(&self) -> Result<(), FieldError> {
         for (index, page) in self.pages.iter().enumerate() {
             let path = Self::page_field_path(index);
             if let Some(question) = page.question() {
-                check_choices(question, &path.join_field("kind"))?;
+                check_answers(question, &path.join_field("kind"))?;
             }
             if page.panels.len() > MAX_PANELS {
                 let message = format!("a page can have at most {MAX_PANELS} panels");
@@ -203,7 +203,7 @@ impl Lesson {
     }
 
     /// Checks that every entry of a `shows` list exists in one of the lesson's clusters.
-    fn check_shown_items_exist(&self) -> Result<(), FieldError> {
+    fn check_shows_lists(&self) -> Result<(), FieldError> {
         let mut existing: BTreeSet<ViewItem> = ViewItem::all_in_cluster(self.cluster).collect();
         let mut lists = vec![(FieldPath::ROOT, &self.shows)];
         for (index, page) in self.pages.iter().enumerate() {
@@ -258,7 +258,8 @@ impl Lesson {
 
     /// Returns the index of the *parent* of page `index`, which supplies its starting state.
     ///
-    /// Returns `None` if the page starts a run, or if its `SameAs` names no earlier page.
+    /// Returns `None` if the page starts a run, or if it starts with [`PageStart::SameAs`] and no
+    /// earlier page has that title.
     pub fn parent_page_index(&self, index: usize) -> Option<usize> {
         match &self.pages.get(index)?.start {
             PageStart::Previous => index.checked_sub(1),

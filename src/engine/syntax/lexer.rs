@@ -17,7 +17,8 @@ pub(super) fn parse_node_id<T: FromStr>(token: &str) -> Option<T> {
     })
 }
 
-/// Parses the name of a process or server that exists in `world`.
+/// Parses the name of a process or server that exists in `world`. If `token` doesn't parse, the
+/// error uses `expected` to say what should have been there.
 pub(super) fn parse_existing_node<T>(
     token: &str,
     world: &World,
@@ -26,10 +27,9 @@ pub(super) fn parse_existing_node<T>(
 where
     T: FromStr + Copy + Into<Machine>,
 {
-    let process: T =
-        parse_node_id(token).ok_or_else(|| ActionError::unexpected(token, expected))?;
-    world.check_exists(process).map_err(ActionError::new)?;
-    Ok(process)
+    let node: T = parse_node_id(token).ok_or_else(|| ActionError::unexpected(token, expected))?;
+    world.check_exists(node).map_err(ActionError::new)?;
+    Ok(node)
 }
 
 pub(super) const OPENING_BRACKETS: [char; 7] = ['(', '[', '{', '<', '⟨', '〈', '（'];

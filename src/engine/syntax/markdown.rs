@@ -1,10 +1,10 @@
 //! The Markdown subset used in lessons: `**bold**`, `` `code` ``, paragraphs and `- ` lists.
 //!
-//! This is deliberately not full Markdown. Lessons are full of `_`, `*`, `[…]` and `<…>` that
-//! must appear literally, and an unclosed delimiter should be an error instead of text on a slide.
+//! This is deliberately not full Markdown. Lessons are full of `_`, `*`, `[…]` and `<…>` that must
+//! appear literally, and an unclosed delimiter should be reported as an error, not displayed.
 
 const LIST_MARKER: &str = "- ";
-/// The characters that can be escaped with a backslash, except between backticks.
+/// The characters that a backslash escapes. Between backticks, a backslash is ordinary text.
 const ESCAPABLE: [char; 5] = ['\\', '*', '`', '-', ' '];
 
 /// A run of text in a single style.

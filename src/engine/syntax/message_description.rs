@@ -80,12 +80,13 @@ pub(super) fn parse_in_flight_envelope(
     Err(ActionError::new(message))
 }
 
-/// Returns every pair of a process on `from` and a process on `to`. A machine is a single process,
-/// or a server with several.
+/// Returns every `(sender, receiver)` pair of processes from machine `from` to machine `to`. A
+/// machine is a single process, or a server that runs several.
 fn links_between(from: Machine, to: Machine) -> impl Iterator<Item = (ProcessId, ProcessId)> {
     from.processes().flat_map(move |sender| to.processes().map(move |receiver| (sender, receiver)))
 }
 
+/// Parses the name of a process or server that exists in `world`.
 fn parse_sender_or_receiver(
     lexer: &mut Lexer<'_>,
     world: &World,
@@ -144,14 +145,14 @@ fn matching_envelopes<'a>(
     Ok(exact_matches)
 }
 
-/// Returns `true` if `fields` begin with `typed`. A round alone matches a ballot: `5` matches
-/// `5.1`.
-fn is_abbreviation_of(typed: &[String], fields: &[String]) -> bool {
-    typed.len() <= fields.len()
+/// Returns `true` if a message's `tokens` begin with the `typed` ones. A ballot may be typed
+/// without its leader: `5` matches `5.1`.
+fn is_abbreviation_of(typed: &[String], tokens: &[String]) -> bool {
+    typed.len() <= tokens.len()
         && typed
             .iter()
-            .zip(fields)
-            .all(|(typed, field)| typed == field || field.split('.').next() == Some(typed))
+            .zip(tokens)
+            .all(|(typed, token)| typed == token || token.split('.').next() == Some(typed))
 }
 
 /// Reports that nothing matches, and lists the messages with the same sender or receiver.

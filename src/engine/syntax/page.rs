@@ -39,7 +39,7 @@ pub struct Page {
     /// The state that the page starts from.
     #[serde(default)]
     pub start: PageStart,
-    /// Actions that prepare the page's starting state. They take no key presses.
+    /// Actions that prepare the page's starting state. They are applied before the page is shown.
     #[serde(default)]
     pub setup: Vec<LessonText>,
     /// What happens on the page.
@@ -59,9 +59,10 @@ pub struct Page {
     #[serde(default)]
     pub hides_last_step: bool,
 
-    /// Overrides [`Lesson::shows`](super::Lesson::shows) for this page.
+    /// The items to display, such as `leaders.active`. Overrides
+    /// [`Lesson::shows`](super::Lesson::shows) for this page.
     pub shows: Option<Vec<ViewItem>>,
-    /// Overrides [`Lesson::hides`](super::Lesson::hides) for this page.
+    /// The kinds of message to hide. Overrides [`Lesson::hides`](super::Lesson::hides).
     pub hides: Option<BTreeSet<MessageKind>>,
     /// The panels that are drawn with the cluster, or in its place.
     #[serde(default)]
@@ -72,7 +73,7 @@ pub struct Page {
     /// The titles of the entries that the FAQ lists first if it is opened from this page.
     #[serde(default)]
     pub related_questions: Vec<LessonText>,
-    /// The lines of pseudocode that this page explains. On screen, they link to it.
+    /// The lines of pseudocode that this page explains. On screen, each line links to this page.
     #[serde(rename = "explains", default)]
     pub explained_code_lines: Vec<CodeLineName>,
 }
@@ -118,7 +119,7 @@ pub enum PageKind {
     },
     /// The text is shown first, and then each key press applies one action.
     Walkthrough {
-        /// The on-screen label of the key that applies the first action, such as "deliver the p1a".
+        /// The hint that says what the first key press will do, such as "deliver the p1a".
         #[serde(rename = "press")]
         first_key_label: Option<LessonText>,
         /// The actions.
@@ -136,7 +137,7 @@ pub enum PageKind {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PagePanel {
-    /// The sequence diagram of the steps after the page's `setup`, and of the messages in flight.
+    /// A sequence diagram of the steps after the page's `setup`. It also shows messages in flight.
     Sequence,
     /// How many messages and message delays each command and each election took.
     Costs,
@@ -192,7 +193,7 @@ pub struct NewRunSpec {
     pub setup: Vec<LessonText>,
 }
 
-/// Where a page is listed in the FAQ, and how it is found.
+/// A page's entry in the FAQ: its topic, and the search terms that find it.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FaqListing {
@@ -206,8 +207,8 @@ pub struct FaqListing {
     pub phrasings: Vec<LessonText>,
 }
 
-/// Identifies a line of pseudocode by a prefix of the heading above it and the line's text, as in
-/// `("Scout", "if b' = b:")`.
+/// Identifies a line of pseudocode, as in `("Scout", "if b' = b:")`. The first string is a prefix
+/// of the listing's heading. The second is the whole line, without indentation.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 pub struct CodeLineName(String, String);
 
@@ -238,8 +239,8 @@ pub struct DemoStage {
     pub expect: Vec<LessonText>,
 }
 
-/// A simulation in a cluster of its own, shown as a plot that grows with each key press. It follows
-/// a timetable: a list of lines such as `at 5s: crash leader`.
+/// A simulation on a virtual clock, shown as a plot that grows with each key press. It has its own
+/// cluster, and follows a timetable: a list of lines such as `at 5s: crash leader`.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TimedSpec {
@@ -282,8 +283,8 @@ pub struct QuestionSpec {
     pub right: ChoiceSpec,
     /// One to eight wrong answers, in the order in which they are shown.
     pub wrong: Vec<ChoiceSpec>,
-    /// The place of the right answer among all of them, from 1. By default, it is derived from a
-    /// hash of `ask`.
+    /// Where the right answer appears in the list of choices, counting from 1. By default, the
+    /// position is derived from a hash of `ask`.
     #[serde(rename = "position")]
     pub right_answer_position: Option<usize>,
     /// Actions that run once the question has been answered.
@@ -307,14 +308,14 @@ pub struct ChoiceSpec {
 pub struct TaskSpec {
     /// The state that the student must reach.
     pub goal: Predicate,
-    /// Present if `goal` is impossible on purpose. The task then ends when this condition holds.
-    /// Validation proves by search that the goal is unreachable.
+    /// The condition that ends a task whose `goal` is deliberately impossible, or `None` for an
+    /// ordinary task. Validating the lesson proves, by search, that such a goal is unreachable.
     #[serde(rename = "ends")]
     pub ends_instead_when: Option<Predicate>,
     /// The kinds of action that the student may use; by default, only `deliver`.
     #[serde(default = "deliver_only")]
     pub allow: BTreeSet<ActionKind>,
-    /// How often the student may use a kind of action. Those not listed are unlimited.
+    /// How many times the student may use each kind of action. Kinds not listed are unlimited.
     #[serde(default)]
     pub limits: BTreeMap<ActionKind, u16>,
     /// States from which the goal is no longer reachable.

@@ -89,12 +89,13 @@ fn reject_likely_typos(votes: &LastVotes<Ballot>, state: &State) -> Result<(), A
     let has_votes = state.history().last_voted_slot().is_some();
     let mut context = state.world.context().clone();
     for &(ballot, name) in votes.values().flatten() {
-        // For ballot 1.5 in a cluster without L5, the checker would switch to a fresh start with
-        // more leaders. That would silently discard the votes already cast in this run.
+        // Ballot 1.5 in a cluster without L5 makes the checker switch to a fresh start with more
+        // leaders. Reject it if that would silently discard votes already cast in this run.
         if has_votes {
             state.world.check_exists(ballot.leader).map_err(ActionError::new)?;
         }
-        // With the injected bug `NoTiebreak`, all leaders share the ballots of L0.
+        // With the injected bug `NoTiebreak`, all leaders share the ballots of L0. Ballot 1.1 then
+        // exists only if a scout used it while the bug was off.
         let effective = context.ballot_subject_to_bugs(ballot);
         if effective != ballot && state.history().scout_count_for_ballot(ballot) == 0 {
             return Err(ActionError::new(format!(
@@ -225,8 +226,8 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<WrittenBallot>,
         return Err(ActionError::unexpected(word, EXPECTED_ACCEPTOR));
     }
     let text = text.trim_end_matches(['.', '?']);
-    // Arrows, as in `A0 -> (1, v1)`, are dropped. First split the `->` that ends the empty vote
-    // `<-, ->`, so that it is not taken for an arrow.
+    // Arrows, as in `A0 -> (1, v1)`, are dropped. But `<-, ->`, which means "no vote", also ends in
+    // `->`. Rewrite it as `<-,- >` first, so that it keeps its closing bracket.
     let text = text.replace(", ->", ",->").replace(",->", ",- >");
     let text = text.replace("->", " ").replace("=>", " ").replace('→', " ");
     let parts = parse_token_trees(&text)?;
@@ -249,13 +250,13 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<WrittenBallot>,
     Ok(votes)
 }
 
-/// Fails if a command is named like an acceptor, as in `A0 (1, a1)`. `a1` counts as a command there
-/// because it follows a ballot, and no vote follows it.
+/// Fails if a command is named like an acceptor, as in `A0 (1, a1)`. That `a1` could be the
+/// acceptor A1, but it follows a ballot and has no vote of its own, so it was meant as a command.
 fn reject_command_named_like_acceptor(parts: &[TokenTree<'_>]) -> Result<(), ActionError> {
     let entries = parts.chunk_by(|_, next| next.as_acceptor().is_none());
-    for pair in entries.tuple_windows() {
-        if let ([.., before], [name]) = pair
-            && before.to_ballot().is_ok()
+    for adjacent_entries in entries.tuple_windows() {
+        if let ([.., previous_part], [name]) = adjacent_entries
+            && previous_part.to_ballot().is_ok()
         {
             return Err(ActionError::new(format!(
                 "`{name}` is a node's name, so it can't name a command"

@@ -41,8 +41,8 @@ pub fn parse_ron<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileE
 
 /// Rewords an `error` in `text` for an author who doesn't know RON.
 fn to_file_error(file: &str, text: &str, error: SpannedError) -> FileError {
-    // The span covers the last token that was read. An unknown name or an invalid value is that
-    // token, so it is reported at `start`. A syntax error follows the token, at `end`.
+    // The span covers the last token that was read. If that token is an unknown name or an invalid
+    // value, the error is at `start`. A syntax error comes just after the token, at `end`.
     let Span { start, end } = error.span;
     let expected = |what| {
         let found = describe_text_at(text, end.into());
@@ -100,9 +100,9 @@ fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
-/// The version of the scenario format in which crashes and partitions only delayed messages. Other
-/// kinds of file are still at version 1.
-const FORMAT_WITHOUT_LOSS: u32 = 1;
+/// The scenario format in which crashes and partitions delayed messages instead of losing them.
+/// Only scenarios have moved past version 1, so a file rejected for this version is a scenario.
+const OLD_SCENARIO_FORMAT: u32 = 1;
 
 /// The `format` field of a file. It serializes as the number `SUPPORTED`, and reading any other
 /// number fails.
@@ -124,7 +124,7 @@ impl<'de, const SUPPORTED: u32> Deserialize<'de> for FormatVersion<SUPPORTED> {
         let mut message = format!("unsupported format {found}: expected format {SUPPORTED}");
         if found > SUPPORTED {
             message.push_str("; upgrade Paxoscope to read this file");
-        } else if found == FORMAT_WITHOUT_LOSS {
+        } else if found == OLD_SCENARIO_FORMAT {
             message.push_str(
                 ". This run is from before crashes and partitions lost messages, so it may not \
                  replay. To try it anyway, change the number in the file",
@@ -149,9 +149,8 @@ pub(super) fn deserialize_lesson_version<'de, D: Deserializer<'de>>(
 
 // Locates errors that are found after a file has been parsed.
 //
-// Deserialized values don't know where they came from. Such an error therefore names its value by
-// a [`FieldPath`], and the position is found on demand, by reading the file again up to that
-// value.
+// A deserialized value has no line or column, so a `FieldError` identifies it by a `FieldPath`.
+// When the position is needed, the file is parsed again up to that value.
 
 /// The path from the root of a RON document to one of its values, such as `pages[3].title`.
 #[derive(Clone, PartialEq, Eq, Debug)]

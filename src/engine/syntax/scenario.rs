@@ -24,11 +24,12 @@ use crate::engine::sim::{ClientRequest, Setup, TimingSetting, World};
 /// A parsed scenario file.
 ///
 /// Its actions are still text, because the meaning of `deliver L0>A1` depends on the messages in
-/// flight. The `timeline` module parses and runs them. Fields with default values are not written.
+/// flight. The `timeline` module parses and runs them. Saving omits fields with default values.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
-    /// The version of the file format. In version 1, a crash or a partition lost no messages.
+    /// The version of the file format. Version 1 is rejected: it dates from before crashes and
+    /// partitions dropped messages, so its runs may not replay.
     pub format: FormatVersion<2>,
     /// A one-line title.
     #[serde(default, skip_serializing_if = "is_default")]
@@ -40,7 +41,7 @@ pub struct Scenario {
     #[serde(default, skip_serializing_if = "is_default")]
     #[serde(serialize_with = "serialize_changed_options")]
     pub options: ProtocolOptions,
-    /// The requests that searches and random runs may submit, such as `C0 put k1 v1`.
+    /// The requests that the model checker and random runs may submit, such as `C0 put k1 v1`.
     #[serde(default, skip_serializing_if = "is_default")]
     pub workload: Vec<String>,
     /// Names for new Paxos commands, in order of creation, unless an action gives its own name.
@@ -71,8 +72,9 @@ pub struct Scenario {
     /// The runs that fork from the main run or from one another.
     #[serde(default, skip_serializing_if = "is_default")]
     pub branches: Vec<Branch>,
-    /// The first step of each *intervention*: something that the user did to the run, such as a
-    /// crash. If the user undoes an intervention, stepping forward does not repeat it.
+    /// Where each *intervention* begins. An intervention is something that the user did to the run,
+    /// such as a crash, and may span several steps. If the user undoes one, stepping forward does
+    /// not repeat it.
     #[serde(default, skip_serializing_if = "is_default")]
     pub interventions: Vec<RunPosition>,
 }
@@ -90,11 +92,11 @@ pub struct Autosave {
     /// The first step of the most recently undone intervention, in the main run.
     #[serde(skip_serializing_if = "is_default")]
     pub undone_step: Option<u32>,
-    /// Whether [`Scenario::names`] has a gap, as in A and C, because the run was replayed in a
-    /// smaller cluster, which left out B. Resetting the run then discards the names.
+    /// Whether [`Scenario::names`] skips a name. For example, replaying a run in a smaller cluster
+    /// may drop command B, which leaves A and C. Resetting such a run discards the names.
     #[serde(rename = "skips_names", skip_serializing_if = "is_default")]
     pub has_gap_in_command_names: bool,
-    /// `None` if the run began in the sandbox, the app's mode for free play.
+    /// Where the run was forked from, or `None` if it began in the sandbox, the mode for free play.
     #[serde(skip_serializing_if = "is_default")]
     pub experiment: Option<SavedExperiment>,
 }
@@ -128,8 +130,8 @@ pub struct SavedFrame {
     pub page: String,
     /// The number of the step that the frame shows.
     pub step: u32,
-    /// The number of the page's first step. It can differ from the number in the lesson if the
-    /// experiment was replayed in another cluster. `None` means that it is the same.
+    /// The step of the saved run at which the page begins. It is saved because a replay in another
+    /// cluster can renumber the steps. With `None`, the number is taken from the lesson.
     #[serde(rename = "first_step", default)]
     pub first_step_of_page: Option<u32>,
     /// Whether the experiment is now drawn like the sandbox, and no longer like the lesson's page.
@@ -234,7 +236,8 @@ impl Scenario {
         })
     }
 
-    /// Removes unprintable characters, which [`parse_ron`] would reject, from what users wrote.
+    /// Removes unprintable characters from the titles, the captions and the last step's summary.
+    /// [`parse_ron`] rejects them in a file's text, but lets escapes such as `\u{1b}` through.
     fn sanitize_texts(&mut self) {
         strip_unprintable(&mut self.title);
         for branch in &mut self.branches {
@@ -274,7 +277,8 @@ fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
     lines.iter().enumerate().map(parse_line).collect()
 }
 
-/// Checks that a run can start from `setup`. An error names the field of the file that is to blame.
+/// Checks that a run can start from `setup`. An error names the field of the file that is to blame:
+/// `names`, `options` or `cluster`.
 ///
 /// The options are blamed for an error only if the setup is valid with the default options.
 pub(super) fn check_cluster_setup(setup: &Setup) -> Result<(), FieldError> {
@@ -307,7 +311,7 @@ struct ClusterSpec {
     leaders: Option<u8>,
     replicas: Option<u8>,
     clients: Option<u8>,
-    /// The number of servers that each run all three roles. Excludes all fields but `clients`.
+    /// The number of servers that each run all three roles. Only `clients` may be set with it.
     servers: Option<u8>,
 }
 
@@ -360,7 +364,7 @@ impl Serialize for Cluster {
     }
 }
 
-/// Returns the `cluster` and `options` fields of a file that describes `setup`, on one line.
+/// Formats the cluster and options of `setup` on one line, as they would be written in a file.
 #[expect(clippy::expect_used, clippy::missing_panics_doc, reason = "serialization cannot fail")]
 pub fn format_cluster_and_options(setup: &Setup) -> String {
     let one_line = PrettyConfig::new().depth_limit(0);
@@ -394,7 +398,8 @@ fn format_changed_options(options: &ProtocolOptions) -> ron::Result<Box<RawValue
     Ok(RawValue::from_boxed_ron(format!("({})", changed.join(", ")).into())?)
 }
 
-// A line with a virtual time: in `actions` if the run was saved with a clock, or in `timetable`.
+// Lines that begin with a virtual time. All lines of `timetable` have this form. It also appears in
+// `actions` if the run was saved with the clock on.
 //
 // ```text
 // at 93ms: deliver L0>A1 p1a(0.0)
