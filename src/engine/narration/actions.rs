@@ -10,7 +10,7 @@ use crate::engine::sim::{
 /// Returns a sentence that announces `action` as the next step:
 /// `A0 receives p2a(⟨0.1, 1, A⟩) from L1.`
 ///
-/// `world` is the world before the action, which need not be enabled.
+/// `world` is the world before the action. The action need not be enabled in it.
 pub fn describe_upcoming_action(view: &ViewOptions, world: &World, action: &Action) -> String {
     let reason = match *action {
         Action::StartElection(leader) => ElectionReason::find(world, leader),

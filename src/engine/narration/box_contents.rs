@@ -1,5 +1,6 @@
-//! The text in the *box* in which the screen draws a process: its variables, its status (such as
-//! `waiting for slot 2`), and a leader's *tally* of promises or votes.
+//! The screen draws each process as a *box*. This module provides the text in it: the process's
+//! variables, its status (such as `waiting for slot 2`), and a leader's *tally* of promises or
+//! votes.
 //!
 //! ```text
 //! ┏ Leader L0 ━━━━━━ ACTIVE ┓
@@ -52,9 +53,9 @@ pub enum ReplyStatus {
 impl Tally {
     /// Returns the tally that `leader` shows in `state`, or `None` if it is counting nothing.
     ///
-    /// If `last_step` delivered a reply, this is the tally that counts the reply, even if its
-    /// quorum is now reached. Otherwise it is the tally of the election, or of the first slot that
-    /// awaits votes.
+    /// If `last_step` delivered a reply to a scout or commander, its tally is shown, even if the
+    /// reply completed the quorum. Otherwise the tally is that of the election, or of the first
+    /// slot that awaits votes.
     pub fn new(
         view: &ViewOptions,
         state: &State,
@@ -107,14 +108,14 @@ impl Tally {
         if matches!(request, PhaseRequest::P1a(ballot) if ballot != leader.ballot_num) {
             return None;
         }
-        let before = step.before.world.leader_state(leader.id);
-        let before = Self::of_request(view, &step.before, before, request)?;
+        let leader_before = step.before.world.leader_state(leader.id);
+        let before = Self::of_request(view, &step.before, leader_before, request)?;
         let still_counting = Self::of_request(view, &step.after, leader, request);
         let mut tally = still_counting.clone().unwrap_or_else(|| before.clone());
         let (_, reply) =
             tally.replies.iter_mut().find(|(acceptor, _)| *from == (*acceptor).into())?;
-        // If the reply ended the scout or commander, `tally` predates the reply, so add it here.
-        // Otherwise show the leader's own count, even if a bug has made it wrong.
+        // If the scout or commander has exited, `tally` is from before the step and lacks this
+        // reply. If it is still running, its own count is shown, even if a bug has made it wrong.
         if message.is_rejection() {
             *reply = ReplyStatus::Rejected;
         } else if still_counting.is_none() {
@@ -222,6 +223,7 @@ pub fn process_status_wordings(
     process: ProcessId,
 ) -> Vec<String> {
     let shows_status = view.shows_concept(HideableConcept::Status);
+    // Reports are the votes that acceptors list in their p1b messages.
     let shows_reports = shows_status || view.shows_field(process, ProcessField::Scouts);
     let wordings = match world.process(process).filter(|_| world.is_up(process)) {
         Some(ProcessRef::Leader(leader)) if leader.state.is_scouting() && shows_reports => {
@@ -278,7 +280,8 @@ fn reported_vote_wordings(view: &ViewOptions, pvalues: &[PValue]) -> Option<Vec<
     Some(vec![format!("reported: {listed}"), format!("knows of a vote for {command}")])
 }
 
-/// If `step` applies pmax, returns wordings of the reports that determined the result.
+/// If the leader applies pmax in `step`, returns wordings of the vote that pmax picked, such as
+/// `reported: ⟨0.1, 0, A⟩`. Returns `None` unless exactly one slot had votes.
 fn pmax_wordings(view: &ViewOptions, step: &Step) -> Option<Vec<String>> {
     let pmax_winners: Vec<_> = step
         .handler_branches()
@@ -316,8 +319,8 @@ pub struct VisibleField {
     pub field: ProcessField,
     /// Whether it is displayed as a list rather than as a single value.
     pub is_list: bool,
-    /// Its value, or the last entries of a list in order of slot and then ballot. The flag is
-    /// `true` if the last step added or changed the entry.
+    /// Pairs of an entry's text and whether the last step added or changed it. A single value is
+    /// one entry. For a list, these are its last entries, sorted by slot and then ballot.
     pub values: Vec<(String, bool)>,
     /// The value that the last step replaced, unless the variable is a list.
     pub previous_value: Option<String>,
@@ -375,7 +378,7 @@ pub fn visible_fields(
     fields
 }
 
-/// Returns the text of `entry`, and whether it is missing from `old`. A command that has replaced
+/// Returns the text of `entry`, and `true` if it is not in `old`. A command that has replaced
 /// another in its slot is written `⟨1, B → A⟩`.
 fn format_entry(notation: Notation, entry: &FieldValue, old: &[FieldValue]) -> (String, bool) {
     if old.contains(entry) {

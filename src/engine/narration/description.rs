@@ -1,5 +1,5 @@
-//! The two texts that describe a step, its narration and its short summary, and the helpers that
-//! all roles use to write them.
+//! Each step is described by two texts: a narration and a short summary. This module has the
+//! helpers that all roles use to write them.
 
 use super::ViewOptions;
 use super::phrases::{NARRATION_WIDTH, first_that_fits};

@@ -1,4 +1,5 @@
-//! Garbage collection in any role, as sentences and as pseudocode (section 4.2 of the paper).
+//! Explains garbage collection (section 4.2 of the paper), in sentences and as pseudocode. It
+//! covers the steps of replicas, leaders and acceptors.
 
 use super::ViewOptions;
 use super::description::{StepDescription, join_effect_and_cause};
@@ -10,7 +11,7 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Event, ProcessRef, Step};
 
-/// Adds garbage collection to the `description` that a role gave of `step`. If the step is only
+/// Extends `description` with any garbage collection that happened in `step`. If the step is only
 /// about collection, such as the delivery of `collect`, the description is replaced.
 pub(super) fn add_to_description(
     view: &ViewOptions,
@@ -26,7 +27,7 @@ pub(super) fn add_to_description(
         })
     };
     if let Some(replacement) =
-        branches().find_map(|(branch, id)| describe_branch(view, step, id, branch))
+        branches().find_map(|(branch, id)| describe_collection_step(view, step, id, branch))
     {
         return replacement;
     }
@@ -40,8 +41,9 @@ pub(super) fn add_to_description(
     description.with_sentence(&format!("It skips slots below {gc_slot}."))
 }
 
-/// Describes a step that is only about collection. Returns `None` if `branch` is a side effect.
-fn describe_branch(
+/// Describes a step that is only about collection. Returns `None` if `branch` is not the main event
+/// of its step, as when a replica sends `progress` after performing a command.
+fn describe_collection_step(
     view: &ViewOptions,
     step: &Step,
     process: ProcessId,
@@ -136,7 +138,8 @@ listing!(
     DISCARD_VOTE = header("after a vote in a slot below gc_slot: discard it"),
 );
 
-/// Records the lines of pseudocode that `branch` ran. `before` is the process before the step.
+/// Records the lines of pseudocode that `branch` ran. `before` is the state that the process had
+/// before the step.
 pub(super) fn trace_branch(
     trace: &mut PseudocodeTrace<'_>,
     before: ProcessRef<'_>,

@@ -95,7 +95,7 @@ pub enum LogCell {
     Decided(CommandId),
     /// It performed this command, but then lost its `slot_out` in a crash, so it will do so again.
     ToPerformAgain(CommandId),
-    /// It has performed this command. A command that was decided twice ran only in its first slot.
+    /// It has performed this command, or skipped it as a duplicate of an earlier slot's command.
     Performed(CommandId),
 }
 
@@ -131,22 +131,21 @@ impl LogGrid {
     pub fn following_log_end(state: &State, columns: usize) -> Self {
         let first_slot = state.world.context().options.first_slot;
         let replicas = state.world.replicas();
-        let next_proposals = replicas.iter().map(|replica| replica.state.slot_in);
+        let next_proposal_slots = replicas.iter().map(|replica| replica.state.slot_in);
         let after_last_vote = state.history().last_used_slot().map(Slot::next);
-        let end = next_proposals.chain(after_last_vote).max();
+        let end = next_proposal_slots.chain(after_last_vote).max();
 
         let earlier_columns = u32::try_from(columns.saturating_sub(1)).unwrap_or(u32::MAX);
-        let start_to_show_end = Slot(end.unwrap_or(first_slot).0.saturating_sub(earlier_columns));
+        let last_page_start = Slot(end.unwrap_or(first_slot).0.saturating_sub(earlier_columns));
         let running = replicas.iter().filter(|replica| replica.up);
-        let start =
-            running.map(|replica| replica.state.slot_out).fold(start_to_show_end, Slot::min);
+        let start = running.map(|replica| replica.state.slot_out).fold(last_page_start, Slot::min);
         Self::new(state, start.max(first_slot), columns)
     }
 }
 
 fn replica_log_cell(replica: &Replica, slot: Slot) -> LogCell {
-    // A replica performs a decision as soon as no gap precedes it. If a decision without a gap is
-    // not yet performed, a crash must have reset `slot_out`.
+    // A replica performs a decision as soon as it knows the decisions of all earlier slots. If it
+    // knows them and `slot_out` has still not passed `slot`, a crash must have reset `slot_out`.
     let has_no_gap = || {
         (replica.slot_out.0..slot.0).all(|earlier| replica.decisions.contains_key(&Slot(earlier)))
     };

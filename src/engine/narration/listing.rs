@@ -15,7 +15,7 @@ use crate::engine::wording::comma_separated;
 /// The pseudocode of one role or timer.
 #[derive(Debug)]
 pub struct Listing {
-    /// The heading on the page that shows all pseudocode, or `None` to leave the listing off it.
+    /// The listing's heading on the page of all pseudocode, or `None` if that page omits it.
     pub title: Option<&'static str>,
     /// The lines, indented by two spaces per level.
     pub lines: &'static [&'static CodeLine],
@@ -25,7 +25,7 @@ pub struct Listing {
 #[derive(Debug)]
 pub struct CodeLine {
     pub(super) text: &'static str,
-    /// The text that replaces `text` in some protocol variants.
+    /// A test on the protocol options, and the text to show instead of `text` if the test passes.
     pub(super) variant: Option<(OptionsPredicate, &'static str)>,
     pub(super) is_header: bool,
 }
@@ -56,12 +56,12 @@ impl CodeLine {
     }
 }
 
-/// Returns a line in the body of a handler.
+/// Creates a line for the body of a handler.
 pub(super) const fn line(text: &'static str) -> CodeLine {
     CodeLine { text, variant: None, is_header: false }
 }
 
-/// Returns the line that opens a handler or function.
+/// Creates a line that opens a handler or function.
 pub(super) const fn header(text: &'static str) -> CodeLine {
     CodeLine { is_header: true, ..line(text) }
 }
@@ -81,7 +81,8 @@ pub(super) use listing;
 /// The values that an executed line compared or assigned.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ValueAnnotation {
-    /// A true statement about the values, whether or not the condition held: `0.1 > 0.0`.
+    /// The values as text. A comparison of ballots shows their actual order: if the test `b' = b`
+    /// fails, this might be `0.1 > 0.0`.
     pub values: String,
     /// Whether the line's condition held, or `None` if the values are not a condition.
     pub holds: Option<bool>,
@@ -98,7 +99,7 @@ impl fmt::Display for ValueAnnotation {
     }
 }
 
-/// A comparison of two ballots.
+/// The operator with which a line of pseudocode compares two ballots.
 #[derive(Clone, Copy)]
 pub(super) enum BallotOperator {
     Equal,

@@ -1,7 +1,7 @@
-//! Notes that tell the user which messages a crash or a partition has lost.
+//! Notes that tell the user which messages were lost because of a crash or a partition.
 //!
 //! A message is lost if it is sent to a crashed machine or over a cut link. A message that was
-//! already in flight is only held until the restart or the heal.
+//! already in flight is not lost: it waits for the restart or the heal.
 
 use itertools::Itertools;
 
@@ -9,7 +9,8 @@ use super::phrases::join_with_and;
 use crate::engine::sim::{ActionClass, Envelope, Machine, Step};
 use crate::engine::wording::format_count;
 
-/// Returns a note on lost messages after a restart, after a heal, and at the run's first loss.
+/// Returns a note on lost messages if the last step is a restart, a heal, or the first step of the
+/// run to lose a message.
 ///
 /// `steps` is the run so far, newest step first.
 pub fn loss_note<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<String> {

@@ -41,11 +41,11 @@ impl Milestone {
             Action::ResendP1a(leader, _) => return Some(Self::Retransmission(leader.into())),
             _ => {}
         }
-        let of_message =
+        let milestone_of_message =
             |sent| Self::rejection(step, sent).or_else(|| Self::first_decision(step, sent));
         Self::election_result(step)
             .or_else(|| Self::new_configuration(step))
-            .or_else(|| step.sent_messages().find_map(of_message))
+            .or_else(|| step.sent_messages().find_map(milestone_of_message))
     }
 
     /// Names the milestone in a few words, such as "L1 is elected with ballot 0.1".
@@ -76,7 +76,7 @@ impl Milestone {
         if after.active && !before.active {
             return Some(Self::Elected(after.ballot_num));
         }
-        // If a preempted leader starts a new election at once, only its `ballot_num` shows that.
+        // If a leader retries at once, its new `ballot_num` is the only sign of the preemption.
         let has_given_up = after.preempted_by.is_some() || after.ballot_num != before.ballot_num;
         (before.preempted_by.is_none() && has_given_up)
             .then_some(Self::Preempted(before.ballot_num))

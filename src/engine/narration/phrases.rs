@@ -98,9 +98,10 @@ impl ViewOptions {
         self.notation(Detail::Full).message(message)
     }
 
-    /// Returns what `message` reports: `⟨0.0, 1, A⟩`, `12 pvalues` if there are more than
-    /// `max_listed` items, or `⟨0.0, 2, B⟩ and gc_slot 2`. Returns `None` unless it is a `p1b` that
-    /// reports something.
+    /// Lists what a `p1b` reports, as in `⟨0.0, 2, B⟩ and gc_slot 2`. If the list would be longer
+    /// than `max_listed`, the pvalues are counted instead: `12 pvalues`.
+    ///
+    /// Returns `None` if `message` is not a `p1b`, or reports nothing.
     pub(super) fn format_p1b_report(&self, message: &Message, max_listed: usize) -> Option<String> {
         let Message::P1b { accepted, gc_slot, .. } = message else {
             return None;
@@ -116,9 +117,9 @@ impl ViewOptions {
         (!items.is_empty()).then(|| join_with_and(items))
     }
 
-    /// Returns versions of `proposals` from longest to shortest: `A for slot 1 and B for slot 2`,
-    /// `⟨1, A⟩ and ⟨2, B⟩`, and `2 commands up to slot 2`. A single proposal has only the first
-    /// form.
+    /// Returns ways to write `proposals`, from longest to shortest:
+    /// `A for slot 1 and B for slot 2`, `⟨1, A⟩ and ⟨2, B⟩`, and `2 commands up to slot 2`. A
+    /// single proposal has only the first form.
     pub(super) fn proposal_lists_longest_first(
         &self,
         proposals: &[(Slot, CommandId)],
@@ -158,7 +159,8 @@ impl ViewOptions {
         self.process_list(acceptors, &count)
     }
 
-    /// Returns the visible `processes` by name, or `fallback` if there are none or too many.
+    /// Lists those of `processes` that the view shows. Returns `fallback` if it shows none of them,
+    /// or too many to list.
     pub(super) fn process_list<P: Into<ProcessId>>(
         &self,
         processes: impl IntoIterator<Item = P>,

@@ -14,7 +14,7 @@ use crate::engine::sim::{
 };
 use crate::engine::wording::format_count;
 
-/// Returns the verdict with its cause, as in `stuck: 1 of 3 acceptors is up`, and then without it.
+/// Returns a long and a short wording of `progress`: `stuck: 1 of 3 acceptors is up`, and `stuck`.
 pub fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {
     let (verdict, cause) = match progress {
         Progress::CanDecide => return ["can decide"; 2].map(String::from),
@@ -148,7 +148,8 @@ fn verb_and_object(repair: &Action) -> Option<(&'static str, String)> {
     })
 }
 
-/// Explains why an untimed run has no next step. Returns `None` if no process is waiting.
+/// Explains why a run without a [`Clock`] has no next step. Returns `None` if no process is
+/// waiting.
 ///
 /// Names the fault that blocks the whole cluster, or else what one process is waiting for.
 pub fn untimed_stall_reason(state: &State) -> Option<String> {
@@ -159,7 +160,8 @@ pub fn untimed_stall_reason(state: &State) -> Option<String> {
     })
 }
 
-/// Explains why a timed run completes no commands at `now`, even if the stall is temporary.
+/// Explains why a run with a [`Clock`] completes no commands at `now`, even if the stall is
+/// temporary.
 pub fn timed_stall_reason(state: &State, clock: &Clock, now: Duration) -> Option<String> {
     let world = &state.world;
     if !clock.is_stalled(now) {

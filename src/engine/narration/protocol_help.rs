@@ -54,7 +54,7 @@ impl MessageKind {
 }
 
 impl StableField {
-    /// Returns the field with its owner: `an acceptor's ballot_num`.
+    /// Returns the field's name and the role that has it, such as "an acceptor's `ballot_num`".
     pub(super) const fn name_with_owner(self) -> &'static str {
         match self {
             Self::AcceptorBallotNum => "an acceptor's ballot_num",

@@ -1,5 +1,5 @@
-//! Pseudocode for each role, adapted from the paper's Figures 1, 4, 6 and 7, and the lines of it
-//! that a step executed.
+//! Pseudocode for each role, adapted from Figures 1, 4, 6 and 7 of the PMMC paper. This module also
+//! works out which lines a step executed.
 
 use std::collections::BTreeMap;
 
@@ -123,10 +123,10 @@ static ELECTION_TIMEOUT: Listing = Listing {
     ],
 };
 
-/// A loop over slots is annotated for this many iterations. An election may cover thousands.
+/// Maximum number of loop iterations to annotate. An election may loop over thousands of slots.
 const MAX_ANNOTATED_ITERATIONS: usize = 8;
 
-/// A line of a handler that runs in a step.
+/// A line of a handler that a step enters. Its `status` says whether the line itself ran.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExecutedLine {
     /// The line as it reads in the protocol variant in use.
@@ -198,8 +198,8 @@ fn lines_of_entered_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLin
     let context = step.before.world.context();
     let actual_trace = trace_step(view, step);
     let mut trace_with_bug_notes = actual_trace.clone();
-    // `replay_without_bugs` also replaces quorums that don't intersect. With such quorums, the
-    // replay may differ although no bug is to blame.
+    // `replay_without_bugs` also switches to majorities if the quorums don't intersect. The replay
+    // may then differ although no bug is to blame.
     let can_blame_bug = context.quorums_intersect() && !view.hides_enabled_bug(context);
     let bug_free_step = step.replay_without_bugs().filter(|_| can_blame_bug);
     if let Some(bug_free_step) = &bug_free_step {
@@ -219,7 +219,7 @@ fn lines_of_entered_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLin
         let was_always_false = outcomes.dedup().eq([Some(false)]);
         let status = match actual_trace.first_execution_index(line) {
             None => LineStatus::Skipped,
-            // A bug may run the body although the condition is false.
+            // If a bug changed this step, the body may have run despite a false condition.
             Some(_) if has_inline_body && was_always_false && bug_free_step.is_none() => {
                 LineStatus::ConditionFalse
             }

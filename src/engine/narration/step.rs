@@ -1,8 +1,8 @@
 //! Narration of steps, in the present tense.
 //!
 //! Each role's module turns a step into a [`StepDescription`], which holds its narration and a
-//! short summary. The screen colors whole words, so node names, ballots and commands are always
-//! separate words. No sentence begins with the article "A", which is also a command's name.
+//! short summary. The screen colors whole words, so a node name, ballot or command must never be
+//! part of a longer word. No sentence begins with the article "A", which is also a command's name.
 
 use super::actions::action_label;
 use super::description::{SUMMARY_WIDTH, StepDescription};
@@ -15,9 +15,9 @@ use crate::engine::wording::truncate;
 
 /// Returns what happens in `step`, most important fact first.
 ///
-/// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). It
-/// is longer at the first step that an injected bug changes, where it adds what correct Paxos would
-/// have done. A view can hide that addition.
+/// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). The
+/// first time that an injected bug changes a step, the text is longer: it also says what correct
+/// Paxos would have done, unless `view` hides that.
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
     let narration = describe_step(view, step).text;
     if !view.shows_concept(HideableConcept::RuleChanges)

@@ -1,5 +1,6 @@
 //! A *view* says which processes, fields, messages and concepts of a run are displayed and
-//! narrated. The sandbox uses the default view, and a lesson's page lists only what it needs.
+//! narrated. A lesson's page lists only what it needs. The sandbox, where the user experiments
+//! freely, uses the default view.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -19,8 +20,8 @@ pub struct ViewOptions {
     pub visible: BTreeSet<ViewItem>,
     /// Kinds of message that are not displayed.
     pub hidden_messages: BTreeSet<MessageKind>,
-    /// Whether commands' names are wrapped in invisible [marks](Notation::COMMAND_MARKS), by which
-    /// the screen finds and colors them.
+    /// Whether to color the names of commands. The text then has invisible
+    /// [marks](Notation::COMMAND_MARKS) around each name, so that the screen can find it.
     pub colors_command_names: bool,
 }
 
@@ -75,7 +76,7 @@ impl ViewOptions {
 
     /// Returns `true` if `field` gets a line in the box that shows `process`, space permitting.
     pub fn shows_in_box(&self, process: ProcessId, field: ProcessField) -> bool {
-        // Scouts and commanders appear as a count of their replies instead.
+        // A scout or commander is shown as a tally of the replies that it has received instead.
         if matches!(field, ProcessField::Scouts | ProcessField::Commanders) {
             return false;
         }
@@ -188,7 +189,7 @@ impl ViewOptions {
         }
     }
 
-    /// Makes every concept, field and message visible.
+    /// Makes all messages and all items of the default view visible.
     pub fn reveal_everything(&mut self) {
         self.visible.extend(ViewItem::default_view_items());
         self.hidden_messages.clear();
@@ -208,8 +209,8 @@ pub enum HideableConcept {
     RuleChanges,
     /// The clients.
     Clients,
-    /// What the sandbox shows beyond the lecture slides: further state, which fields are on disk,
-    /// notes on the cluster, and violations of invariants other than agreement.
+    /// What the sandbox shows but the lecture slides don't: more of each process's state, which
+    /// fields are on disk, notes on the cluster, and violations of invariants other than agreement.
     #[strum(serialize = "details")]
     SandboxDetails,
     /// In the grid of votes, which acceptors have promised a higher ballot. Hidden by default.
@@ -249,7 +250,7 @@ impl ProcessGroup {
         }
     }
 
-    /// Returns the protocol variables of this role that can be displayed.
+    /// Returns the protocol variables of this role that are in the default view.
     pub const fn fields(self) -> &'static [ProcessField] {
         use ProcessField::{
             Accepted, Active, App, BallotNum, Commanders, Decisions, GcSlot, Log, Proposals, Scouts,

@@ -13,7 +13,7 @@ use crate::engine::wording::comma_separated;
 pub enum SafetyStatus {
     /// No invariant has been violated so far.
     Holds,
-    /// A slot has two commands.
+    /// Two different commands have been chosen or decided for one slot.
     AgreementViolated(CommandConflict),
     /// Agreement holds, but another invariant is violated now. The field is the invariant that the
     /// run violated first.
@@ -30,7 +30,8 @@ impl SafetyStatus {
             Violation::Conflict(conflict) => Some(*conflict),
             _ => None,
         });
-        // A conflict between replicas ranks last: if two commands are chosen, that is its cause.
+        // Prefer to report that two commands were chosen or decided. Replicas that disagree are
+        // only a symptom of that.
         let is_between_replicas =
             |conflict: &CommandConflict| matches!(conflict.kind, ConflictKind::Learned(_));
         if let Some(conflict) = conflicts.min_by_key(is_between_replicas) {
@@ -63,7 +64,7 @@ impl SafetyStatus {
         }
     }
 
-    /// Returns [`Self::label`], and then a short form for a header that has no room for it.
+    /// Returns the verdict in two lengths: [`Self::label`], and a short form for a narrow header.
     pub fn wordings(self, view: &ViewOptions) -> [String; 2] {
         let short = match self {
             Self::Holds => "safe",
@@ -212,7 +213,7 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
     }
 }
 
-/// Describes a replica whose state is the result of `performed`, but should be that of `expected`.
+/// Describes a replica that has applied the commands `performed` instead of `expected`.
 fn describe_wrong_log(
     view: &ViewOptions,
     world: &World,

@@ -51,11 +51,11 @@ impl AcceptorStepNarrator<'_> {
         let max_listed = 2;
         let reported = reply.and_then(|reply| view.format_p1b_report(&reply.message, max_listed));
         let context = self.step.after.world.context();
-        let may_claim_promise_holds = view.may_claim_promises_hold(context);
         StepDescription {
             text: match reported {
                 Some(pvalues) => format!("{id} adopts ballot {ballot} and reports {pvalues}."),
-                None if may_claim_promise_holds => {
+                // With some injected bugs, "will reject lower ballots" would be false.
+                None if view.may_claim_promises_hold(context) => {
                     format!("{id} adopts ballot {ballot} and will reject lower ballots.")
                 }
                 None => format!("{id} adopts ballot {ballot}."),
@@ -159,6 +159,7 @@ impl AcceptorStepNarrator<'_> {
     }
 }
 
+// `to b` is the ballot of the request that a reply answers. The paper's replies don't include it.
 listing!(
     LISTING,
     Some("Acceptor (we add `to b`, and draw it only in a rejection)"),

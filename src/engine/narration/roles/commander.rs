@@ -11,12 +11,13 @@ use crate::engine::protocol::{
 };
 
 impl LeaderStepNarrator<'_> {
-    /// Describes the step that took `branch`, or returns `None` if another branch describes it.
+    /// Describes the step that took `branch`. Returns `None` if that is left to another branch of
+    /// the same step: for example, `P2bCounted` also describes the `P2bQuorum` that follows it.
     pub(super) fn describe_commander_branch(
         self,
         branch: CommanderBranch,
     ) -> Option<StepDescription> {
-        let (from, ballot_num) = self.step.delivered_reply()?;
+        let (from, acceptor_ballot) = self.step.delivered_reply()?;
         Some(match branch {
             CommanderBranch::P2bCounted { pvalue, waitfor } => {
                 let commander = self.before.commanders.get(&pvalue)?;
@@ -31,7 +32,7 @@ impl LeaderStepNarrator<'_> {
             }
             CommanderBranch::Spawn { .. } | CommanderBranch::P2bQuorum { .. } => return None,
             CommanderBranch::P2bPreempted { pvalue } => {
-                let cause = format!("{from} has adopted {}", ballot_num?);
+                let cause = format!("{from} has adopted {}", acceptor_ballot?);
                 self.describe_commander_exit(pvalue, &cause)
             }
             CommanderBranch::P2bLower { pvalue } => {
@@ -97,7 +98,8 @@ impl LeaderStepNarrator<'_> {
     }
 }
 
-// The last line handles a p2b with a lower ballot, which the paper treats like a higher one.
+// In the paper, a commander exits on a p2b with any ballot other than its own. This listing adds a
+// separate case, `LOWER_P2B`, for a lower ballot.
 listing!(
     LISTING,
     Some("Commander (the last line is not in the paper)"),
@@ -164,9 +166,9 @@ pub(crate) fn trace_branch(
 
 fn trace_rejection_checks(
     trace: &mut PseudocodeTrace<'_>,
-    ballot_num: Option<Ballot>,
+    acceptor_ballot: Option<Ballot>,
     ballot: Ballot,
 ) {
-    trace.record_ballot_comparison(&VOTE_CHECK, ballot_num, BallotOperator::Equal, ballot);
-    trace.record_ballot_comparison(&HIGHER_CHECK, ballot_num, BallotOperator::Greater, ballot);
+    trace.record_ballot_comparison(&VOTE_CHECK, acceptor_ballot, BallotOperator::Equal, ballot);
+    trace.record_ballot_comparison(&HIGHER_CHECK, acceptor_ballot, BallotOperator::Greater, ballot);
 }

@@ -54,7 +54,8 @@ pub(super) struct LeaderStepNarrator<'a> {
 }
 
 impl<'a> LeaderStepNarrator<'a> {
-    /// Describes the step that took `branch`, or returns `None` if another branch describes it.
+    /// Describes the step that took `branch`. Returns `None` for `Pmax`, which is described as part
+    /// of `Adopted`.
     fn describe_leader_branch(self, branch: LeaderBranch) -> Option<StepDescription> {
         let is_timeout = matches!(self.step.action, Action::Timeout(_));
         Some(match branch {
@@ -295,8 +296,8 @@ impl<'a> LeaderStepNarrator<'a> {
     }
 }
 
-/// Returns the verb and the object of `L0 has two votes`. The verb is `counts` if a bug has made
-/// the leader count more replies than there are `actual_repliers`.
+/// Returns `("has", "two votes")`, for a sentence like `L0 has two votes`. The verb is `counts` if
+/// a bug has made the leader count more replies than there are `actual_repliers`.
 pub(super) fn verb_and_reply_count(
     quorum: QuorumTally,
     actual_repliers: AcceptorSet,
@@ -332,7 +333,8 @@ impl Takeover {
                 HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) => {
                     proposals.push((pvalue.slot, pvalue.command));
                 }
-                // A buggy leader may pick the wrong pvalue, so "must propose" could be false.
+                // A buggy leader may pick the wrong pvalue, so only in correct Paxos does its pick
+                // count as forced.
                 HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own })
                     if step.after.world.context().is_correct_paxos() =>
                 {
@@ -376,8 +378,8 @@ impl Takeover {
 /// If `step` is a takeover of several slots, returns the details that its narration omits:
 /// `Slots 1 and 3 are free. In slot 4, B (1.1) beats C (0.0).`
 ///
-/// The screen may cut off the end of the note. "L0 must also propose ..." therefore comes last,
-/// since the leader's `proposals` are on screen anyway.
+/// The note may also list the forced proposals that the narration doesn't mention. They come last:
+/// the screen may cut off the end of the note, and it shows the leader's `proposals` anyway.
 pub fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     let takeover = Takeover::of(step);
     let ProcessId::Leader(id) = step.action.envelope()?.to else {
@@ -415,7 +417,7 @@ pub fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     Some(first_fitting_narration(notes))
 }
 
-/// Names the free `slots`: those for which phase 1 has reported no vote.
+/// Says which of `slots` are free, meaning that phase 1 has reported no vote for them.
 fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Option<String> {
     let reported: BTreeSet<_> =
         takeover.forced.iter().map(|proposal| proposal.highest_vote.slot).collect();
@@ -467,14 +469,15 @@ impl LeaderStepNarrator<'_> {
     /// Says that `ballot` is adopted, followed by the sentence `outcome`.
     fn adopted_ballot_text(self, ballot: Ballot, outcome: &str) -> String {
         let after = &self.step.after;
-        let of_scout = self.before.scouts.get(&ballot).map(|scout| scout.configuration);
-        let of_message = self.delivered_message().and_then(Message::configuration);
-        let configuration = of_message.or(of_scout).unwrap_or_default();
+        let scout_configuration = self.before.scouts.get(&ballot).map(|scout| scout.configuration);
+        let message_configuration = self.delivered_message().and_then(Message::configuration);
+        let configuration = message_configuration.or(scout_configuration).unwrap_or_default();
         let quorum = after
             .world
             .context()
             .quorum(Phase::One, configuration)
             .with_replies(after.history().acceptors_that_promised(ballot));
+        // A bug can make a leader active without a quorum of promises.
         if !quorum.is_reached() {
             let promises = spell_count_with_noun(quorum.replies().count(), "promise");
             return format!("Ballot {ballot} wins with just {promises}. {outcome}");
@@ -502,13 +505,13 @@ impl LeaderStepNarrator<'_> {
                 "{id} wins. Phase 1 reported {name}, which {id} already meant to propose."
             );
         }
-        let (verb, reason) = match takeover.forced_and_new_to_leader().next() {
+        let (opening, ending) = match takeover.forced_and_new_to_leader().next() {
             Some(_) => ("It must propose", ", as reported".to_owned()),
             None => ("Phase 1 reported", format!(", as {id} wanted")),
         };
         let wordings = view.proposal_lists_longest_first(&takeover.forced_slots_and_commands());
         let sentences = wordings
-            .flat_map(|list| [&reason, ""].map(|end| format!("{id} wins. {verb} {list}{end}.")));
+            .flat_map(|list| [&ending, ""].map(|end| format!("{id} wins. {opening} {list}{end}.")));
         first_fitting_narration(sentences)
     }
 
@@ -625,8 +628,8 @@ impl LeaderStepNarrator<'_> {
 
 /// Returns the branch of `step` with the highest precedence. `before` is the leader's old state.
 ///
-/// Branches of equal precedence come only from one loop, such as a loop over slots. The result
-/// therefore doesn't depend on the order of a handler's statements.
+/// The first branch wins a tie. Ties arise only when a loop records a branch repeatedly, such as
+/// once per slot, so reordering a handler's statements doesn't change the result.
 fn main_branch(step: &Step, before: &Leader) -> Option<HandlerBranch> {
     step.handler_branches()
         .copied()

@@ -61,7 +61,8 @@ impl<'a> ReplicaStepNarrator<'a> {
         Self { view, step, id, proposed, performed, after: step.after.world.replica_state(id) }
     }
 
-    /// Describes the step that took `branch`, or returns `None` if another branch describes it.
+    /// Describes the whole step in terms of `branch`, one of the branches that the replica's
+    /// handler took. Returns `None` if the description should come from another of those branches.
     fn describe_branch(&self, branch: ReplicaBranch) -> Option<StepDescription> {
         Some(match branch {
             ReplicaBranch::RequestAlreadyQueued { command } if self.proposed.is_empty() => {
@@ -155,10 +156,10 @@ impl<'a> ReplicaStepNarrator<'a> {
         let id = self.id;
         let lists = || self.view.proposal_lists_longest_first(&self.proposed);
         let count = format_count(self.proposed.len(), "command", "commands");
-        let summaries = lists().chain([count]);
+        let wordings = lists().chain([count]);
         StepDescription {
             text: first_fitting_narration(lists().map(|list| format!("{id} proposes {list}."))),
-            summary: first_fitting_summary(summaries.map(|list| format!("{id} proposes {list}"))),
+            summary: first_fitting_summary(wordings.map(|what| format!("{id} proposes {what}"))),
         }
     }
 
@@ -205,7 +206,8 @@ impl<'a> ReplicaStepNarrator<'a> {
         StepDescription { text, summary }
     }
 
-    /// If the replica skipped this slot as a duplicate, returns the earlier slot with its command.
+    /// If the replica skipped slot `skipped` as a duplicate, returns the earlier slot in which the
+    /// same command was decided.
     fn earlier_slot_of_duplicate(&self, skipped: Slot) -> Option<Slot> {
         self.step.handler_branches().find_map(|branch| match *branch {
             HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, command })
@@ -217,6 +219,8 @@ impl<'a> ReplicaStepNarrator<'a> {
         })
     }
 
+    /// Describes the arrival of a decision for `command` when the replica already has `known` in
+    /// `slot`.
     fn describe_known_decision(
         &self,
         slot: Slot,
@@ -259,8 +263,8 @@ impl<'a> ReplicaStepNarrator<'a> {
         description.with_sentence(&format!("It {}.", self.performed_commands_clause()))
     }
 
-    /// Adds what the replica proposes after a decision: commands that lost their slot to it, or
-    /// that were waiting for the window to move.
+    /// Adds a sentence about the commands that the replica proposes after a decision. They either
+    /// lost their slot to another command, or were waiting for the window to move.
     fn append_new_proposals(&self, description: StepDescription) -> StepDescription {
         if self.proposed.is_empty() {
             return description;
@@ -398,6 +402,9 @@ pub(crate) fn trace_branch(
     }
 }
 
+/// Records the lines of `on request`. If the replica caches results, `REQUEST_CHECK` looks for a
+/// result and `QUEUE_REQUEST` queues the command. Otherwise `REQUEST_CHECK` queues it, and
+/// `QUEUE_REQUEST` only calls `propose()`.
 fn trace_request_checks(trace: &mut PseudocodeTrace<'_>, command: CommandId, is_new: bool) {
     let name = trace.view.command_name(command);
     trace.record_lines(&[&ON_REQUEST]);

@@ -26,7 +26,8 @@ impl LeaderStepNarrator<'_> {
                 let quorum = scout.quorum(self.context()).with_replies_from_all_except(waitfor);
                 if quorum.is_reached() {
                     // Usually the leader handles `adopted` in this same step, and that is narrated
-                    // instead. With the option `local stepped`, it does so in a later step.
+                    // instead. If the option `local` is set to `stepped`, it does so in a later
+                    // step.
                     self.describe_last_promise(ballot, quorum)
                 } else if waitfor == scout.waitfor {
                     self.describe_duplicate_reply(from, "promise")
@@ -34,6 +35,7 @@ impl LeaderStepNarrator<'_> {
                     self.describe_counted_promise(ballot, from, quorum)
                 }
             }
+            // The same step also takes `P1bCounted`, which describes reaching the quorum.
             ScoutBranch::P1bQuorum => return None,
             ScoutBranch::P1bPreempted { ballot } => {
                 self.describe_scout_exit(ballot, from, ballot_num?)
@@ -47,10 +49,10 @@ impl LeaderStepNarrator<'_> {
 
     fn describe_last_promise(self, ballot: Ballot, quorum: QuorumTally) -> StepDescription {
         let id = self.id;
-        let promisers = self.step.after.history().acceptors_that_promised(ballot);
-        let (verb, promise_count) = verb_and_reply_count(quorum, promisers, "promise");
+        let promised_by = self.step.after.history().acceptors_that_promised(ballot);
+        let (verb, promises) = verb_and_reply_count(quorum, promised_by, "promise");
         StepDescription {
-            text: format!("{id} {verb} {promise_count}, so it sends itself adopted({ballot})."),
+            text: format!("{id} {verb} {promises}, so it sends itself adopted({ballot})."),
             summary: format!("{id} {verb} enough promises"),
         }
     }
@@ -62,18 +64,18 @@ impl LeaderStepNarrator<'_> {
         quorum: QuorumTally,
     ) -> StepDescription {
         let Self { view, id, .. } = self;
-        let promisers = self.step.after.history().acceptors_that_promised(ballot);
-        let (verb, promise_count) = verb_and_reply_count(quorum, promisers, "promise");
+        let promised_by = self.step.after.history().acceptors_that_promised(ballot);
+        let (verb, promises) = verb_and_reply_count(quorum, promised_by, "promise");
         let missing = quorum.missing_reply_count();
         let more = spell_number(missing);
-        let progress = format!("{id} {verb} {promise_count} and needs {more} more.");
+        let progress = format!("{id} {verb} {promises} and needs {more} more.");
         let with_report = |max_listed| {
             let report = view.format_p1b_report(self.delivered_message()?, max_listed)?;
             Some(format!("{progress} {from} reports {report}."))
         };
         let text = match [2, 0].map(with_report) {
             [Some(with_list), Some(with_count)] => first_fitting_narration([with_list, with_count]),
-            _ => format!("{id} {verb} {promise_count} for ballot {ballot} and needs {more} more."),
+            _ => format!("{id} {verb} {promises} for ballot {ballot} and needs {more} more."),
         };
         StepDescription {
             text,
