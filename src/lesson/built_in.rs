@@ -91,8 +91,8 @@ pub fn split_page_suffix(name: &str) -> (&str, Option<usize>) {
 pub struct LinkedCodeLine {
     /// The text, indented by two spaces per level.
     pub text: &'static str,
-    /// The lesson and page number (from 1) that show what goes wrong without this line, or `None`
-    /// for a heading.
+    /// The lesson and page number (from 1) that explain this line, or else the page of the line
+    /// above. `None` for a heading.
     pub page: Option<(&'static Arc<Lesson>, usize)>,
 }
 

@@ -112,7 +112,7 @@ impl Task {
         {
             return Some(dead_end.say.to_string());
         }
-        if *outcome != SearchOutcome::Exhausted || !self.can_search_try_authors_solution() {
+        if *outcome != SearchOutcome::Exhausted || !self.solution_uses_only_searched_actions() {
             return None;
         }
         let reason = match self.deliveries_left_and_limit(run) {
@@ -175,8 +175,9 @@ impl Task {
             count => count + 1,
         };
         let default_limit = match kind {
-            // These kinds need no limit: the search runs out of messages, requests and faults to
-            // heal. Other kinds, such as elections, could be repeated forever.
+            // These kinds limit themselves: there are only so many messages to deliver or drop,
+            // requests to submit, and faults to heal. Other kinds, such as elections, could be
+            // repeated forever.
             ActionKind::Deliver | ActionKind::Drop | ActionKind::Submit | ActionKind::Heal => None,
             ActionKind::Restart => Some(allowance + run.world().crashed_machines().count()),
             _ => Some(allowance),
@@ -185,7 +186,7 @@ impl Task {
     }
 
     /// Returns `false` if the solution needs an action that no search tries, such as wiping a disk.
-    fn can_search_try_authors_solution(&self) -> bool {
+    fn solution_uses_only_searched_actions(&self) -> bool {
         self.solution.iter().map(Action::kind).all(|kind| Budget::SEARCHED_KINDS.contains(&kind))
     }
 

@@ -47,8 +47,9 @@ fn format_repeat_count(count: usize) -> String {
 }
 
 impl TaskSpec {
-    /// Returns the condition that completes the task. That is its `goal`, unless the goal is
-    /// impossible on purpose.
+    /// Returns the condition that completes the task. That is usually its `goal`. But an author may
+    /// set an impossible goal, so that the student sees how Paxos prevents it. The task's `ends`
+    /// field then gives the condition.
     pub(super) fn end_condition(&self) -> &Predicate {
         self.ends_instead_when.as_ref().unwrap_or(&self.goal)
     }
@@ -99,15 +100,15 @@ pub(super) fn replay_solution(
     task: &TaskSpec,
     start: &RunTree,
 ) -> Result<RunTree, FieldError> {
-    let goal = task.end_condition();
+    let end_condition = task.end_condition();
     let goal_error = |problem: &str| {
         let field = if task.has_impossible_goal() { "ends" } else { "goal" };
-        let goal = format_predicate(goal);
+        let goal = format_predicate(end_condition);
         path.join_field(field).error(format!("the goal {goal} {problem}"))
     };
     let mut run = start.clone();
     let mut kinds_so_far = Vec::new();
-    if goal.holds(run.state()) {
+    if end_condition.holds(run.state()) {
         return Err(goal_error("already holds at the start of the task"));
     }
     for (index, line) in task.solution.iter().enumerate() {
@@ -117,7 +118,7 @@ pub(super) fn replay_solution(
             path.join_field("solution").join_index(index).error(message)
         };
         for action in parse_actions(line, run.world()).map_err(|error| step_error(&error))? {
-            if goal.holds(run.state()) {
+            if end_condition.holds(run.state()) {
                 return Err(goal_error(&format!(
                     "is reached before solution step {number} ends; \
                      shorten the solution or strengthen the goal"
@@ -129,7 +130,7 @@ pub(super) fn replay_solution(
         }
     }
     check_names_exist(path, task, run.world())?;
-    if !goal.holds(run.state()) {
+    if !end_condition.holds(run.state()) {
         return Err(goal_error("is not met when the solution ends"));
     }
     Ok(run)

@@ -13,7 +13,7 @@ use paxoscope::tui::app::Session;
 
 use crate::common::screen::{Tui, lesson};
 
-const MAX_WORDS_PER_PAGE: usize = 55;
+const MAX_WORDS_PER_TEXT: usize = 55;
 /// A page that doesn't draw the cluster has room for more words, such as the whole safety proof.
 const MAX_WORDS_WITHOUT_CLUSTER: usize = 140;
 const MAX_WORDS_PER_SENTENCE: usize = 28;
@@ -200,7 +200,7 @@ fn student_texts_do_not_cite_invariants_by_number() {
 }
 
 #[test]
-fn no_task_offers_a_message_to_a_hidden_leader_or_acceptor() {
+fn no_task_shows_a_message_addressed_to_a_hidden_leader_or_acceptor() {
     for frame in self_study_frames().filter(|frame| frame.task().is_some()) {
         for envelope in frame.run.world().network().all_copies() {
             let is_hidden = matches!(envelope.to, ProcessId::Leader(_) | ProcessId::Acceptor(_))
@@ -222,7 +222,7 @@ fn lint(lesson: &std::sync::Arc<Lesson>) -> Vec<String> {
             problems.push(format!("{} ({}): {problem}", lesson.file, frame.page_spec().title));
         };
         let hides_cluster = frame.view.visible.is_empty();
-        let max_words = if hides_cluster { MAX_WORDS_WITHOUT_CLUSTER } else { MAX_WORDS_PER_PAGE };
+        let max_words = if hides_cluster { MAX_WORDS_WITHOUT_CLUSTER } else { MAX_WORDS_PER_TEXT };
         for text in student_texts(frame) {
             let text = strip_markdown(&text);
             let count = text.split_whitespace().count();

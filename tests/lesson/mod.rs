@@ -36,7 +36,8 @@ fn lesson_source(fields: &str) -> String {
     format!("Lesson(format: 1, id: \"x\", title: \"X\", about: \"x\", {fields})")
 }
 
-/// Returns the actions of `page`, except those of its setup and stages.
+/// Returns the actions of `page`, except those that set it up, and those in a demo's `stages`,
+/// which later key presses play.
 fn main_actions_of(page: &Page) -> &[LessonText] {
     match &page.kind {
         PageKind::Text => &[],

@@ -115,7 +115,8 @@ fn invalid_field_is_reported_at_its_position() {
     }
 }
 
-/// By giving `ends`, a condition that ends the task instead, an author declares `goal` impossible.
+/// A task normally ends when its `goal` holds. An author declares the goal impossible by adding the
+/// field `ends`, with another condition that ends the task.
 #[test]
 fn goal_declared_impossible_must_be_provably_unreachable() {
     parse_and_validate(FILE, &lesson_source(IMPOSSIBLE_TASK)).unwrap();
