@@ -226,7 +226,7 @@ impl Tab {
             }
             Event::Navigate(entry) => return self.navigate(entry),
             Event::OpenFile { name, text } => return Ok(self.open_file(&name, &text)),
-            Event::TabHidden => return Ok(self.app.take_final_save_effects()),
+            Event::TabHidden => return Ok(self.app.take_effects_to_save_now()),
             Event::Tick => {}
             Event::Resize(layout) => self.resize(layout),
             Event::TextFieldChanged(text) => self.app.set_input_text(&text),

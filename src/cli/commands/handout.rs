@@ -197,7 +197,8 @@ fn choice_list_html(frame: &LessonFrame) -> String {
     format!("<ol>\n{items}</ol>\n")
 }
 
-/// Every frame gets a diagram, except that an FAQ entry prints only the end of its run.
+/// Every frame gets a diagram, except on a page that is listed in the FAQ. There only the last
+/// frame gets one, and only if the cluster has taken a step by then.
 fn needs_diagram(page_frames: &[LessonFrame], index: usize) -> bool {
     let frame = &page_frames[index];
     !frame.page_spec().is_faq_entry()

@@ -46,7 +46,7 @@ pub(crate) fn run_app(
     } else {
         terminal::run(&mut app, display, run_effect).map_err(CliError::Terminal)
     };
-    let save_effects = app.take_final_save_effects();
+    let save_effects = app.take_effects_to_save_now();
     runner.perform_saves_now(&mut app, save_effects);
     if let Err(error) = runner.storage.close() {
         print_error(&format!("your latest changes could not be saved: {error}"));

@@ -179,7 +179,7 @@ impl AcceptorRecord {
         let (slot, command) = &promise.chosen[index];
         let (name, command) = (&self.name, sanitize_and_quote(command));
         let message = format!("{name} reports {command} as chosen for slot {slot}, but it is not");
-        let error = LogError::violation(LogRule::ReportsOnlyChosen, message)
+        let error = LogError::violation(LogRule::ReportedAsChosenIsChosen, message)
             .with_offending_span(line.list_element_span("chosen", index));
         Err(chosen.add_evidence_to_error(*slot, error))
     }

@@ -98,7 +98,8 @@ impl LogDiagnostic {
         let mut annotations = Vec::new();
         for (excerpt, kind) in evidence.chain([(offending, AnnotationKind::Primary)]) {
             match excerpt.line_number.saturating_sub(next_line) {
-                // The renderer doesn't hide a gap of one line, which would look blank in the log.
+                // Skipped lines are passed as blank lines, which the renderer folds away. But it
+                // prints a single one, as if that line of the student's log were blank.
                 1 => source.push_str("...\n"),
                 gap => source.push_str(&"\n".repeat(gap)),
             }
@@ -147,8 +148,8 @@ pub(super) fn sanitize_node_name(node: &str) -> String {
     escape_and_shorten(node, MAX_VALUE_CHARS)
 }
 
-pub(super) fn sanitize_and_quote(command: &str) -> String {
-    format!("\"{}\"", escape_and_shorten(command, MAX_VALUE_CHARS))
+pub(super) fn sanitize_and_quote(text: &str) -> String {
+    format!("\"{}\"", escape_and_shorten(text, MAX_VALUE_CHARS))
 }
 
 /// Escapes control characters, and cuts out the middle if more than `max_chars` remain.
@@ -170,7 +171,7 @@ fn escape_and_shorten(text: &str, max_chars: usize) -> String {
 pub enum LogRule {
     PromiseNotBelowBallot,
     ReportsOnlyOwnVotes,
-    ReportsOnlyChosen,
+    ReportedAsChosenIsChosen,
     ReportsHighestVotes,
     VoteNotBelowBallot,
     VoteWasProposed,
@@ -195,7 +196,7 @@ impl LogRule {
             Self::ReportsOnlyOwnVotes => {
                 "a promise reports only the acceptor's own votes (PMMC figure 4)"
             }
-            Self::ReportsOnlyChosen => {
+            Self::ReportedAsChosenIsChosen => {
                 "a promise reports a command as chosen only if a quorum has voted for it in one \
                  ballot (needed for PMMC invariant R1)"
             }
@@ -252,7 +253,7 @@ impl LogRule {
             Self::ReportsOnlyOwnVotes => {
                 "storing a p2a that was rejected, or changing the ballot of a stored pvalue"
             }
-            Self::ReportsOnlyChosen | Self::ApplyChosen => {
+            Self::ReportedAsChosenIsChosen | Self::ApplyChosen => {
                 "treating an accepted entry as chosen, or marking a slot as chosen without \
                  replacing the entry from an older ballot"
             }
@@ -301,7 +302,7 @@ impl LogRule {
                 "acceptors"
             }
             Self::OneLeaderPerBallot | Self::QuorumOfPromises => "leader-election",
-            Self::OneCommandPerBallot | Self::QuorumOfVotes | Self::ReportsOnlyChosen => {
+            Self::OneCommandPerBallot | Self::QuorumOfVotes | Self::ReportedAsChosenIsChosen => {
                 "proposals"
             }
             Self::HighestReportedCommand => "preemption",

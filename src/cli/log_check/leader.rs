@@ -138,7 +138,7 @@ impl QuorumCheck<'_> {
         let has_not_promised =
             |acceptor: &AcceptorRecord| acceptor.promise_for_ballot(ballot).is_none();
         if count + 1 == quorum && self.acceptors.get(leader).is_some_and(has_not_promised) {
-            return add_hint_to_log_own_reply(error, &name, EventKind::Promise);
+            return add_hint_about_unlogged_own_reply(error, &name, EventKind::Promise);
         }
         error
     }
@@ -168,7 +168,7 @@ impl QuorumCheck<'_> {
         }
         let has_voted = most_votes_in_one_ballot.iter().any(|(node, _)| *node == leader);
         if count + 1 == quorum && self.acceptors.contains_key(leader) && !has_voted {
-            return add_hint_to_log_own_reply(error, &decider, EventKind::Vote);
+            return add_hint_about_unlogged_own_reply(error, &decider, EventKind::Vote);
         }
         error
     }
@@ -176,7 +176,7 @@ impl QuorumCheck<'_> {
 
 /// Adds a hint for a `server` that is both leader and acceptor, and may have counted its own
 /// promise or vote without logging it.
-fn add_hint_to_log_own_reply(error: LogError, server: &str, kind: EventKind) -> LogError {
+fn add_hint_about_unlogged_own_reply(error: LogError, server: &str, kind: EventKind) -> LogError {
     error.with_note(
         NoteKind::Help,
         format!(

@@ -57,7 +57,7 @@ pub(super) fn read_file_stamp(path: &Path) -> Option<FileStamp> {
     Some((metadata.modified().ok()?, metadata.len()))
 }
 
-pub(super) fn read_stamp_keyed_by_path(path: String) -> Option<(String, FileStamp)> {
+pub(super) fn pair_with_file_stamp(path: String) -> Option<(String, FileStamp)> {
     let stamp = read_file_stamp(Path::new(&path))?;
     Some((path, stamp))
 }

@@ -22,7 +22,7 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::{Duration, Instant};
 use std::{io, thread};
 
-use directory::{FileStamp, read_stamp_keyed_by_path};
+use directory::{FileStamp, pair_with_file_stamp};
 pub(crate) use directory::{data_dir, ron_files_in, user_lesson_files};
 use itertools::{Itertools, chain};
 pub(crate) use worker::read_all_progress;
@@ -82,7 +82,7 @@ impl Storage {
             awaited_report: None,
             lesson_stamps: lessons
                 .iter()
-                .filter_map(|lesson| read_stamp_keyed_by_path(lesson.file.clone()))
+                .filter_map(|lesson| pair_with_file_stamp(lesson.file.clone()))
                 .collect(),
         }
     }

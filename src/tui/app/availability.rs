@@ -1,7 +1,8 @@
 //! Decides whether an app command can be used now: it must apply to this screen, have something to
 //! act on, and not give away the answer to a lesson's question or task.
 //!
-//! An *experiment* is the copy of a lesson's run that opens when the user changes that run.
+//! An *experiment* is the copy of a lesson's run that opens when the user changes that run. Like
+//! the sandbox, it is *free play*: the user may take any step.
 
 use super::input::targeted_commands::{plan_duel_toggle, plan_rival_commands};
 use super::input::{AppCommand, InputError, Menu, Move, OptionsMenuValues, Targets};
@@ -19,16 +20,18 @@ pub(super) fn check_available(
 ) -> Result<(), InputError> {
     let has_open_lesson = workspace.sessions().iter().any(|session| session.guide().is_some());
     match (command, workspace.session()) {
-        (AppCommand::Blank, _) if !has_open_lesson => {
-            Err(InputError::Unsupported(AppCommand::Blank))
+        // Blanking the screen is for presenting slides.
+        (AppCommand::BlankScreen, _) if !has_open_lesson => {
+            Err(InputError::Unsupported(AppCommand::BlankScreen))
         }
         (_, Err(_)) if works_on_home_screen(command) => Ok(()),
         (_, Err(no_run)) => Err(no_run),
-        // These need two leaders. If a lesson's page has only one, its experiment adds another.
-        (AppCommand::ToggleDuel | AppCommand::RivalCommands, Ok(session)) => {
-            session.read_as_free_play(|play| check_has_target(command, &play.scene_input()))
+        // These need two leaders. If a lesson's page has only one, its experiment adds another, so
+        // the check runs on a temporary experiment.
+        (AppCommand::ToggleDuel | AppCommand::StartRivalCommands, Ok(session)) => {
+            session.read_as_free_play(|play| check_preconditions(command, &play.scene_input()))
         }
-        (_, Ok(session)) => check_has_target(command, &session.scene_input()),
+        (_, Ok(session)) => check_preconditions(command, &session.scene_input()),
     }
 }
 
@@ -51,8 +54,9 @@ const fn works_on_home_screen(command: &AppCommand) -> bool {
     )
 }
 
-/// Checks that `command` has something to act on in the current state.
-fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), InputError> {
+/// Checks what `command` needs of the current state, such as a message to deliver or a cut link to
+/// heal.
+fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), InputError> {
     let world = input.run.world();
     match command {
         AppCommand::Open(Menu::Target(targeted_command)) => match &targeted_command.targets {
@@ -73,7 +77,7 @@ fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), 
             Err(InputError::NoMessageInFlight)
         }
         AppCommand::ToggleDuel => Ok(plan_duel_toggle(input.run.state()).map(drop)?),
-        AppCommand::RivalCommands => Ok(plan_rival_commands(input.run).map(drop)?),
+        AppCommand::StartRivalCommands => Ok(plan_rival_commands(input.run).map(drop)?),
         AppCommand::Heal if !world.has_network_fault() => Err(InputError::NoLinkIsCut),
         AppCommand::Open(Menu::Submit) if world.cluster().clients == 0 => Err(InputError::NoClient),
         AppCommand::Open(Menu::Submit) if next_client_request(world).is_none() => {
@@ -104,7 +108,8 @@ pub(super) fn unsafe_setting_to_demonstrate(
     workspace: &Workspace,
 ) -> Result<UnsafeSetting, InputError> {
     let session = workspace.session()?;
-    // An unfinished question or task may be open below an experiment, so look at every session.
+    // The user may have opened this experiment from an unfinished question or task, so look at
+    // every open session.
     let has_open_exercise =
         workspace.sessions().iter().filter_map(Session::frame).any(|frame| frame.is_exercise());
     let context = session.run().world().context();
@@ -122,7 +127,8 @@ pub(super) fn counterexample_to_suggest(workspace: &Workspace) -> Option<UnsafeS
 }
 
 /// Returns the initial values of the options menu. In a lesson, the options would apply to a new
-/// experiment, so these are that experiment's values.
+/// experiment, so these are that experiment's values. `shows_outcome` is one of the options:
+/// whether the "Next:" line says what the next step will lead to.
 pub(super) fn current_options(
     workspace: &Workspace,
     shows_outcome: bool,

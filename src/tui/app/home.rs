@@ -155,7 +155,7 @@ impl Home {
 
     /// Selects the item that reopens the lesson or run being closed, so that Space undoes an
     /// accidental `q`.
-    pub(super) fn select_item_that_reopens(&mut self, is_lesson: bool) {
+    pub(super) fn select_item_to_reopen_session(&mut self, is_lesson: bool) {
         if self.selected_item != HomeItem::SavedRuns {
             *self = Self::new(if is_lesson { HomeItem::Continue } else { HomeItem::Sandbox });
         }

@@ -1,7 +1,9 @@
 //! The [`App`], which turns each input into an [`AppCommand`] and runs it in `App::update`.
 //!
 //! A *session* is an open run or lesson, an *overlay* is a menu or prompt on top of it, and a
-//! *notice* is feedback that stays on screen until the next key press.
+//! *notice* is feedback that stays on screen until the next key press. Sessions form a stack.
+//! Changing the run on a lesson's page *forks* it: a copy opens on top of the lesson, and the
+//! change applies to the copy.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -122,6 +124,8 @@ impl App {
         let is_typing_target = matches!((overlay, key), (Overlay::TargetPrompt(_), Key::Char(_)));
         let command = self.overlays.handle_key(key)?;
         if is_typing_target && command.is_some() {
+            // Typing `A1` closes the prompt at once. An Enter out of habit would then take a step,
+            // so ignore it.
             self.typo_guard = TypoGuard::AgainstEnter;
         }
         Ok(command)
@@ -245,8 +249,9 @@ impl App {
 /// Running app commands.
 impl App {
     /// Runs `command` if it is available, whether it came from a key, a click or an overlay. A
-    /// command that has a notice or an effect returns it. For Space, the arrows, `z` and the other
-    /// moves, see `handle_move` in `free_play/navigation.rs` and in `guide/state.rs`.
+    /// command that has a notice or an effect returns it. For the commands that move through a run
+    /// or a lesson (step, back, reset and so on), see `handle_move` in `free_play/navigation.rs`
+    /// and in `guide/state.rs`.
     #[allow(clippy::enum_glob_use, reason = "it keeps most commands to one line")]
     fn update(&mut self, command: AppCommand) -> UpdateResult {
         use AppCommand::*;
@@ -258,7 +263,7 @@ impl App {
             GoToStep(step) => {
                 workspace.change_run_or_fork(|play| navigation::go_to_step(play, step))?;
             }
-            GoToNode(node) => workspace.change_run_or_fork(|play| {
+            GoToRunTreeNode(node) => workspace.change_run_or_fork(|play| {
                 play.navigate(|run| run.jump(node));
                 Ok(())
             })?,
@@ -272,7 +277,7 @@ impl App {
                 workspace.change_run_or_fork(|play| interventions::preempt(play, leader))?;
             }
             ToggleDuel => return workspace.change_run_or_fork(interventions::toggle_duel),
-            RivalCommands => {
+            StartRivalCommands => {
                 return workspace.change_run_or_fork(interventions::start_rival_commands);
             }
             Isolate(side) => {
@@ -322,7 +327,7 @@ impl App {
             Cancel => self.panel.reset_size_and_scroll(),
 
             Notify(text) => return Ok(FollowUp::Notice(text)),
-            Blank => self.is_screen_blanked = true,
+            BlankScreen => self.is_screen_blanked = true,
             Quit if workspace.sessions().is_empty() => {
                 return Ok(FollowUp::Effect(self.save_status.quit_effect()));
             }
@@ -408,8 +413,9 @@ impl App {
 
     /// Calls `close`, which ends one or all sessions, and also closes the panel and the overlay.
     fn close_sessions(&mut self, close: fn(&mut Workspace)) {
-        if let Some(bottom) = self.workspace.sessions().first() {
-            self.home.select_item_that_reopens(bottom.guide().is_some());
+        if let Some(first_opened) = self.workspace.sessions().first() {
+            let is_lesson = first_opened.guide().is_some();
+            self.home.select_item_to_reopen_session(is_lesson);
         }
         close(&mut self.workspace);
         self.panel.reset_size_and_scroll();
@@ -427,8 +433,8 @@ impl App {
 
     /// Opens `text`, the saved run `file_stem`, in response to [`Effect::OpenSavedRun`].
     ///
-    /// `has_exclusive_access` means that no other window can write the file. Changes are saved to a
-    /// copy without such access, or if the run can be loaded only in part.
+    /// `has_exclusive_access` means that no other window can write the file. If it is `false`, or
+    /// if only part of the run can be loaded, changes are saved to a copy.
     #[must_use]
     pub fn open_saved_run(
         &mut self,
@@ -458,7 +464,7 @@ impl App {
     }
 
     fn close_all_and_open(&mut self, session: Session) -> FollowUp {
-        let notice = session.outdated_work_notice();
+        let notice = session.steps_set_aside_notice();
         self.close_sessions(Workspace::close_all);
         self.workspace.push(session);
         if self.is_timed() {
@@ -496,7 +502,7 @@ impl App {
 
     /// Returns the effects that save all unsaved work. Call it before the program ends.
     #[must_use]
-    pub fn take_final_save_effects(&mut self) -> Vec<Effect> {
+    pub fn take_effects_to_save_now(&mut self) -> Vec<Effect> {
         self.workspace.save_if_changed();
         self.workspace.take_effects()
     }
@@ -721,7 +727,7 @@ impl App {
         for line in &mut lines {
             line.text = self.with_key_names(&line.text);
         }
-        let notice = self.notice.scrolled_text().or_else(|| self.workspace.stale_lesson_notice());
+        let notice = self.notice.scrolled_text().or_else(|| self.workspace.failed_reload_notice());
         lines.retain(|line| Some(&line.text) != notice.as_ref());
         lines.extend(notice.map(|notice| StatusLine::new(StatusLineTopic::Notice, notice)));
         lines

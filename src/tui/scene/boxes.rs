@@ -48,7 +48,7 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
         name: name_view(input, process),
         badge: badge(world, process),
         adopted_ballot: None,
-        title_color_ballot: None,
+        ballot_that_colors_title: None,
         changed_fields: marks_changes.then(|| changed_fields(&fields)),
         fields,
         vote_for_newly_chosen: None,
@@ -61,11 +61,12 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
         ProcessId::Leader(id) => {
             let leader = world.leader_state(id);
             // No process sees the moment when a command is chosen or a leader becomes outdated.
+            // So a view that hides what is chosen also hides the "outdated" badge.
             let may_mark_outdated = story.marks_outdated_leaders && view.shows_concept(Chosen);
             if may_mark_outdated && outdated_leaders(world).any(|outdated| outdated.id == id) {
                 node.badge = Some(NodeBadge::Outdated);
             } else if is_up && leader.active {
-                node.title_color_ballot = Some(leader.ballot_num);
+                node.ballot_that_colors_title = Some(leader.ballot_num);
             }
             let marked_step = step.filter(|_| story.marks_rejections_and_quorums);
             node.tally = Tally::new(view, run.state(), marked_step, leader);
@@ -74,7 +75,7 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
         ProcessId::Acceptor(id) => {
             if is_up && view.shows_field(process, ProcessField::BallotNum) {
                 node.adopted_ballot = world.promised_ballot(id);
-                node.title_color_ballot = node
+                node.ballot_that_colors_title = node
                     .adopted_ballot
                     .filter(|&ballot| !has_visible_leader_moved_past(view, world, ballot));
             }

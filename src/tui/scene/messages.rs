@@ -54,7 +54,7 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
         rejected_ballot: rejected_ballot(envelope).filter(|_| story.marks_rejections_and_quorums),
         digit: None,
         assigned_row: None,
-        is_in_crowded_lane: false,
+        is_in_crowd: false,
         time_to_arrival: None,
     };
 
@@ -72,7 +72,7 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
             assigned_row: digit
                 .filter(|_| story.keeps_label_rows)
                 .and_then(|digit| run.label_rows().of(digit)),
-            is_in_crowded_lane: shows_crowd_as_dots
+            is_in_crowd: shows_crowd_as_dots
                 && run.label_rows().is_crowded()
                 && state == MessageState::Deliverable
                 && matches!(anchor_in_flight(envelope), ProcessId::Acceptor(_)),
@@ -187,8 +187,7 @@ fn prominence(
 
 /// Returns the acceptors at which several labels of a crowd wait.
 fn crowded_acceptors(messages: &[MessageView<'_>]) -> Vec<ProcessId> {
-    let crowd =
-        messages.iter().filter(|message| message.has_own_label() && message.is_in_crowded_lane);
+    let crowd = messages.iter().filter(|message| message.has_own_label() && message.is_in_crowd);
     let anchors = crowd.map(|message| anchor_in_flight(message.envelope));
     anchors.duplicates().collect()
 }

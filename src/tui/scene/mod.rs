@@ -112,7 +112,7 @@ pub enum TextPlacement {
     Alone,
     /// There is no text, because the user has left a lesson's page for free play. The text's rows
     /// stay reserved, so that no box moves. The log and vote grids may use them.
-    BlankRows,
+    ReservedRowsBelow,
 }
 
 /// How the lines of narration are formatted.

@@ -11,14 +11,14 @@
 //!
 //! - A *label* is the text of a message. It starts with its *digit*, the key that delivers it, and
 //!   may end with a *tag*, such as "next".
-//! - A *dot* stands for a message whose label doesn't fit.
+//! - A *dot* stands for a message whose label doesn't fit or would distract.
 //! - A *wire* is a line from the sender to the receiver. Only a few messages get one.
 //! - The *anchor* of a message is the process beside whose box it is drawn.
 //! - The *subject* is the message that the picture is about, usually the one just delivered.
 //! - A *held* message is in flight but can't be delivered: its link is cut or its receiver is down.
-//! - A *crowd* is more waiting messages than anyone would read. At the acceptors they become dots,
-//!   except for the messages just sent and the next message. All get their labels back once the
-//!   user starts to choose messages.
+//! - A *crowd* is the messages that wait at the acceptors, when there are too many to read. They
+//!   become dots, except for those just sent and the next one. They get their labels back while the
+//!   user picks the messages to deliver by hand.
 
 use std::time::Duration;
 
@@ -51,7 +51,8 @@ pub struct ClusterPicture<'a> {
     pub motion: Option<Motion<'a>>,
     /// Whether the user is picking a node or a message.
     pub has_selection: bool,
-    /// Whether the user may take any step, so that messages need room everywhere.
+    /// Whether no lesson's page or task limits the steps, as in the sandbox. Messages may then
+    /// appear anywhere, and need room everywhere.
     pub is_free_play: bool,
     /// Whether a box may leave out its minor fields.
     pub may_omit_minor_fields: bool,
@@ -72,7 +73,7 @@ impl ClusterPicture<'_> {
 
     /// Returns `true` if a crowd has turned some labels into dots.
     pub fn has_crowd_drawn_as_dots(&self) -> bool {
-        let mut crowd = self.messages.iter().filter(|message| message.is_in_crowded_lane);
+        let mut crowd = self.messages.iter().filter(|message| message.is_in_crowd);
         crowd.any(|message| message.prominence == Prominence::PreferablyDot)
     }
 
@@ -107,11 +108,11 @@ pub struct NodeView {
     /// The ballot that an acceptor has adopted.
     pub adopted_ballot: Option<Ballot>,
     /// The ballot whose color is the title's background.
-    pub title_color_ballot: Option<Ballot>,
+    pub ballot_that_colors_title: Option<Ballot>,
     /// Its variables, with the newest entries of each list.
     pub fields: Vec<VisibleField>,
     /// The fields that the last step changed, the most important first, or `None` if this process
-    /// didn't act. The first visible field is drawn in reverse video.
+    /// didn't act. Of those that the box shows, the first is in reverse video.
     pub changed_fields: Option<Vec<ProcessField>>,
     /// The pvalue that has just become chosen, if this acceptor voted for it: its text as written
     /// in `accepted`, and its command.
@@ -195,11 +196,12 @@ pub struct MessageView<'a> {
     pub rejected_ballot: Option<Ballot>,
     /// The digit key that delivers it.
     pub digit: Option<u8>,
-    /// The row that its label keeps from step to step, among the labels at its anchor. Rows are
-    /// numbered in the order in which they are filled.
+    /// The row that its label keeps from step to step, among the labels at its anchor. It is an
+    /// index into `LaneColumn::rows_in_filling_order`, which lists the inner rows before the top
+    /// and bottom ones.
     pub assigned_row: Option<u8>,
     /// Whether it is part of a crowd at the acceptors.
-    pub is_in_crowded_lane: bool,
+    pub is_in_crowd: bool,
     /// The virtual time until it arrives, in timed mode.
     pub time_to_arrival: Option<Duration>,
 }
@@ -290,7 +292,8 @@ pub enum Prominence {
     Highlighted,
     /// It moves next.
     Next,
-    /// The last step delivered it, and the waiting messages make way for it.
+    /// The last step delivered it, and that step is scripted by a lesson or is a milestone, such as
+    /// a decision. The waiting messages make way for it.
     ImportantDelivery,
     /// The user has just delivered it. Waiting labels make way, unless that turns one into a dot.
     DeliveredByUser,

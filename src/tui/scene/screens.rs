@@ -31,7 +31,7 @@ impl<'a> Scene<'a> {
                 let scene = Self::interactive(input).with_page_layout(
                     input,
                     page.frame,
-                    TextPlacement::BlankRows,
+                    TextPlacement::ReservedRowsBelow,
                 );
                 let shows_log_grid = scene.slot_strip.is_none() && needs_log_grid(input);
                 Self { shows_log_grid, ..scene }

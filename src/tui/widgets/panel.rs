@@ -186,8 +186,8 @@ fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut Cl
     clicks.extend(clipped_column_areas(widths, gap, area).zip(targets));
 }
 
-/// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few that the
-/// user has stepped back over. Clamps `scroll` to the run.
+/// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few that are
+/// recorded ahead of the current step. Clamps `scroll` to the run.
 fn clamp_scroll_and_select_steps(
     history: &RunHistory<'_>,
     rows: u16,

@@ -93,7 +93,8 @@ fn promise_may_report_a_chosen_command_instead_of_a_vote() {
 #[test]
 fn command_reported_as_chosen_must_be_chosen() {
     for (log, command) in [(split_vote(), "B"), (outvoted(), "A")] {
-        log.line(promise_with_chosen("A0", command)).assert_breaks(LogRule::ReportsOnlyChosen);
+        log.line(promise_with_chosen("A0", command))
+            .assert_breaks(LogRule::ReportedAsChosenIsChosen);
     }
 }
 

@@ -326,7 +326,7 @@ fn rival_added_for_a_lone_leader_never_bridges_a_partition_or_starts_an_election
 fn lesson_opened_without_loading_its_progress_is_never_saved() {
     let mut tui = Tui::of(Session::lesson(&sample_lesson()).unwrap());
     tui.press("space");
-    assert_eq!(tui.app.take_final_save_effects(), []);
+    assert_eq!(tui.app.take_effects_to_save_now(), []);
     assert_eq!(tui.effects, []);
 }
 

@@ -15,8 +15,8 @@ use std::{fs, io, mem};
 pub(crate) use progress::read_all_progress;
 
 use super::directory::{
-    FileStamp, PROGRESS_DIR, RUNS_DIR, is_missing, progress_file_name, read_file_stamp,
-    read_stamp_keyed_by_path, ron_files_in, unused_backup_path,
+    FileStamp, PROGRESS_DIR, RUNS_DIR, is_missing, pair_with_file_stamp, progress_file_name,
+    read_file_stamp, ron_files_in, unused_backup_path,
 };
 use super::run_lock::RunLock;
 use crate::cli::file_io;
@@ -57,8 +57,8 @@ pub(super) struct DiskReport {
     pub(super) error: Option<String>,
     /// A sentence that tells the user that a file was moved to a backup.
     pub(super) notice: Option<String>,
-    /// What other windows have saved, oldest first. A run may lack its steps, which the list of
-    /// runs doesn't need.
+    /// What other windows have saved, oldest first. For a saved run, this may be just the summary
+    /// that the menu of saved runs shows, without the recorded steps.
     pub(super) changes: Vec<SaveData>,
     /// The file stems of the runs that are gone.
     pub(super) deleted_runs: Vec<String>,
@@ -142,7 +142,7 @@ impl Worker {
             notice: self.notice.take(),
             changes,
             deleted_runs,
-            lesson_path_and_stamp: request.lesson_file.and_then(read_stamp_keyed_by_path),
+            lesson_path_and_stamp: request.lesson_file.and_then(pair_with_file_stamp),
         }
     }
 
@@ -201,9 +201,10 @@ impl Worker {
         fs::create_dir_all(file_io::parent_dir(&path))?;
         match data {
             SaveData::Run(_, run) => {
-                // Either we hold the lock, or the run is new and no other window knows it. So
-                // locking fails only on a file system without locks, where other windows only open
-                // copies.
+                // A failure to lock is safe to ignore. We already hold the lock, or else the run is
+                // new and no other window knows it, so a failure means that the file system has no
+                // locks. Then other windows can't lock the run either, and so they save their
+                // changes to a copy.
                 let _ = self.lock_run(&key);
                 self.back_up_if_edited_externally(&key, &path)?;
                 self.replace_file(&path, &run.to_ron())

@@ -110,7 +110,7 @@ fn read_run_for_listing(path: &Path) -> SaveData {
     let parsed =
         file_io::read_text(path).and_then(|text| Scenario::parse_summary_fields(&stem, &text));
     match parsed {
-        Ok(head) => SaveData::Run(stem, head),
+        Ok(summary) => SaveData::Run(stem, summary),
         Err(_) => SaveData::unreadable_run(&stem),
     }
 }

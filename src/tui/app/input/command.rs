@@ -23,7 +23,7 @@ pub enum AppCommand {
     /// Go to this step of the current branch.
     GoToStep(u32),
     /// Go to this node of the run's tree, which may be on another branch.
-    GoToNode(NodeId),
+    GoToRunTreeNode(NodeId),
     /// Go to this page of the lesson, from 1.
     GoToPage(usize),
 
@@ -34,7 +34,7 @@ pub enum AppCommand {
     /// Start or end a duel, in which two leaders keep preempting each other.
     ToggleDuel,
     /// Give two leaders different Paxos commands for one slot, and let the second take over.
-    RivalCommands,
+    StartRivalCommands,
     /// Cut these machines off from all others except the clients.
     Isolate(BTreeSet<Machine>),
     /// Deliver this message.
@@ -116,7 +116,7 @@ pub enum AppCommand {
     /// Show this text until the next key.
     Notify(String),
     /// Blank the screen until the next key.
-    Blank,
+    BlankScreen,
     /// Close the open menu, prompt or panel. The run or lesson stays open.
     Cancel,
     /// Leave the run or lesson, or quit from the home screen.

@@ -72,7 +72,7 @@ const fn explanation_of(command: &AppCommand) -> &'static str {
         AppCommand::ToggleDuel => {
             "Preempted leaders retry at once, so they keep preempting each other."
         }
-        AppCommand::RivalCommands => {
+        AppCommand::StartRivalCommands => {
             "Two leaders want different commands. The new one must propose the old one's."
         }
         AppCommand::Open(Menu::Bugs) => {

@@ -20,7 +20,7 @@ pub struct Picker {
     title: String,
     selected: usize,
     is_paged: bool,
-    takes_questions: bool,
+    is_searched_by_question: bool,
     entries: Vec<PickerEntry>,
     /// The indices of the entries that match the filter, best first. Empty if nothing has been
     /// typed or nothing matches.
@@ -29,7 +29,7 @@ pub struct Picker {
     /// The searchable text of each entry, if the list has a filter.
     documents: Vec<Document>,
     open_folder: Option<String>,
-    entry_from_filter: Option<fn(&str) -> Option<PickerEntry>>,
+    entry_from_typed_text: Option<fn(&str) -> Option<PickerEntry>>,
 }
 
 /// The text in the filter of a [`Picker`], and its selected row.
@@ -168,9 +168,9 @@ impl Picker {
         self
     }
 
-    /// Enables a filter that [takes questions](Self::takes_questions).
-    pub(crate) fn with_question_filter(mut self) -> Self {
-        self.takes_questions = true;
+    /// Lets the user search the entries by typing a question, as in the FAQ.
+    pub(crate) fn with_search_by_question(mut self) -> Self {
+        self.is_searched_by_question = true;
         self.with_filtering_enabled()
     }
 
@@ -187,8 +187,11 @@ impl Picker {
 
     /// Lets `build` make an entry from the text in the filter, such as "Step 12" from `12`. That
     /// entry is listed first.
-    pub(crate) fn with_entry_from_filter(mut self, build: fn(&str) -> Option<PickerEntry>) -> Self {
-        self.entry_from_filter = Some(build);
+    pub(crate) fn with_entry_from_typed_text(
+        mut self,
+        build: fn(&str) -> Option<PickerEntry>,
+    ) -> Self {
+        self.entry_from_typed_text = Some(build);
         self
     }
 
@@ -208,8 +211,8 @@ impl Picker {
     }
 
     /// Returns `true` if the user types a question into the filter, as in the FAQ.
-    pub const fn takes_questions(&self) -> bool {
-        self.takes_questions
+    pub const fn is_searched_by_question(&self) -> bool {
+        self.is_searched_by_question
     }
 
     pub(super) const fn filter(&self) -> Option<&TextInput> {
@@ -263,7 +266,7 @@ impl Picker {
             "No match. Try other words, or browse"
         } else if self.has_unmatched_filter() {
             "No match. Try other words"
-        } else if self.takes_questions && self.has_filter_matches() {
+        } else if self.is_searched_by_question && self.has_filter_matches() {
             "Nearest questions"
         } else {
             &self.title
@@ -292,7 +295,7 @@ impl Picker {
         let Some(entry) = self.selected_entry() else {
             return String::new();
         };
-        if !self.takes_questions {
+        if !self.is_searched_by_question {
             return entry.detail.clone();
         }
         format!("**{}**\n\n{}", escape_markdown(&entry.label), entry.detail)
@@ -371,7 +374,7 @@ impl Picker {
         matches.sort_by_cached_key(|&Match { index, .. }| {
             if self.entries[index].is_direct_match(query) { index } else { usize::MAX }
         });
-        if self.takes_questions {
+        if self.is_searched_by_question {
             matches.retain(|found| found.score >= MIN_SHARE_OF_BEST_SCORE * best_score);
             matches.truncate(MAX_MATCHES_FOR_QUESTION);
         }
@@ -382,10 +385,11 @@ impl Picker {
         let Some(query) = self.filter.as_ref().map(TextInput::text) else {
             return;
         };
-        // Remove the entry that `entry_from_filter` made for the previous text. It has no document.
+        // Remove the entry that `entry_from_typed_text` made for the previous text. It has no
+        // document.
         self.entries.truncate(self.documents.len());
         self.matches = self.matching_entries(query);
-        if let Some(entry) = self.entry_from_filter.and_then(|build| build(query.trim())) {
+        if let Some(entry) = self.entry_from_typed_text.and_then(|build| build(query.trim())) {
             self.matches.insert(0, self.entries.len());
             self.entries.push(entry);
         }

@@ -182,7 +182,7 @@ impl Session {
     /// has only one leader, the experiment adds a second leader if it can.
     pub(super) fn fork(&self) -> Option<Self> {
         let guide = self.guide()?;
-        let mut fork = Self::from(experiment::on_page(guide.frame(), guide.run()));
+        let mut fork = Self::from(experiment::from_lesson_frame(guide.frame(), guide.run()));
         fork.speed = self.speed;
         fork.selector.set_choosing_by_hand(self.selector.is_choosing_by_hand());
         Some(fork)
@@ -224,7 +224,7 @@ impl Session {
     pub(super) fn read_as_free_play<T>(&self, read: impl FnOnce(&FreePlay) -> T) -> T {
         match &self.mode {
             Mode::FreePlay(play) => read(play),
-            Mode::Guided(guide) => read(&experiment::on_page(guide.frame(), guide.run())),
+            Mode::Guided(guide) => read(&experiment::from_lesson_frame(guide.frame(), guide.run())),
         }
     }
 
@@ -324,7 +324,7 @@ impl Session {
     }
 
     /// Returns a notice if the lesson was edited so that some of the student's work no longer fits.
-    pub(super) fn outdated_work_notice(&self) -> Option<String> {
+    pub(super) fn steps_set_aside_notice(&self) -> Option<String> {
         let pages = self.guide()?.newly_outdated_pages();
         if pages.is_empty() {
             return None;

@@ -190,7 +190,7 @@ impl Workspace {
     }
 
     /// Returns a notice if the file of the lesson on screen has changed but failed to reload.
-    pub(super) fn stale_lesson_notice(&self) -> Option<String> {
+    pub(super) fn failed_reload_notice(&self) -> Option<String> {
         let (error, frame) = (self.reload_error.as_ref()?, self.sessions.last()?.frame()?);
         (error.file == frame.lesson.file).then(|| format!("Not reloaded: {error}"))
     }
@@ -219,7 +219,7 @@ impl Workspace {
         };
         self.sessions[0] = Session::lesson_with_progress(&lesson, &self.library, Some(&progress))?;
         self.mark_saved();
-        let notice = self.sessions[0].outdated_work_notice();
+        let notice = self.sessions[0].steps_set_aside_notice();
         Ok(notice.or_else(|| Some(format!("Reloaded {}.", lesson.file))))
     }
 

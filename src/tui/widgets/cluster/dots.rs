@@ -43,9 +43,9 @@ pub(super) struct DotRow<'a> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd)]
 pub(super) enum DotFormat {
     /// `2● 5● ▿● held`
-    DigitsAndWords,
+    WithWords,
     /// `2● 5● ▿●`
-    DigitsOnly,
+    WithoutWords,
     /// `+3`
     CountOnly,
 }
@@ -72,8 +72,8 @@ impl<'a> Dots<'a> {
     /// Writes the dots in `longest_format`, or in a shorter format if needed to fit `width`
     /// columns. If nothing fits, writes only their count.
     pub(super) fn format_to_fit(&self, longest_format: DotFormat, width: u16) -> DotRow<'a> {
-        use DotFormat::{CountOnly, DigitsAndWords, DigitsOnly};
-        [DigitsAndWords, DigitsOnly]
+        use DotFormat::{CountOnly, WithWords, WithoutWords};
+        [WithWords, WithoutWords]
             .into_iter()
             .skip_while(|format| *format != longest_format)
             .map(|format| self.format(format))
@@ -93,7 +93,8 @@ impl<'a> Dots<'a> {
             row.push_text(format!("+{}", dots.count()));
             return row;
         }
-        // Held dots go on the side of the wall that holds them.
+        // Held dots come first, unless a wall on the right holds any. Then they come last, next to
+        // that wall.
         let do_held_dots_come_first = !self.is_any_held_at_wall(Direction::Right);
         for is_held in [do_held_dots_come_first, !do_held_dots_come_first] {
             let group = dots.clone().filter(|label| label.message.is_held() == is_held);
@@ -103,7 +104,7 @@ impl<'a> Dots<'a> {
             }
             if !row.pieces.is_empty() {
                 // With a single blank, "held for L0 4●" would read as one phrase.
-                row.push_text(if format == DotFormat::DigitsAndWords { "  " } else { " " });
+                row.push_text(if format == DotFormat::WithWords { "  " } else { " " });
             }
             if is_held {
                 row.push_held(&group, format);
@@ -134,7 +135,7 @@ impl<'a> DotRow<'a> {
     /// Writes `2● 5●●● +●●`: the dots of each digit, and then those that have none.
     fn push_waiting(&mut self, labels: &[MessageLabel<'a>], format: DotFormat) {
         let digit_of =
-            |label: &MessageLabel<'_>| label.digit().filter(|_| format <= DotFormat::DigitsOnly);
+            |label: &MessageLabel<'_>| label.digit().filter(|_| format <= DotFormat::WithoutWords);
         let mut labels = labels.to_vec();
         labels.sort_by_key(|label| digit_of(label).unwrap_or(u8::MAX));
         let groups = labels.chunk_by(|first, second| digit_of(first) == digit_of(second));
@@ -164,11 +165,11 @@ impl<'a> DotRow<'a> {
         let arrowhead =
             if is_between_walls { String::new() } else { direction.held_arrowhead(message.state) };
         let (before, after) = match (direction, format) {
-            (Direction::Right, DotFormat::DigitsAndWords) => {
+            (Direction::Right, DotFormat::WithWords) => {
                 (format!("{} ", held_note(labels)), arrowhead)
             }
             (Direction::Right, _) => (String::new(), arrowhead),
-            (_, DotFormat::DigitsAndWords) => (arrowhead, format!(" {}", held_note(labels))),
+            (_, DotFormat::WithWords) => (arrowhead, format!(" {}", held_note(labels))),
             (_, _) => (arrowhead, String::new()),
         };
         self.push_text(before);
@@ -201,7 +202,7 @@ fn is_at_wall(label: &MessageLabel<'_>, direction: Direction) -> bool {
 /// Returns `true` if `count` dots are written as a number, such as `+7`.
 const fn shows_as_number(count: usize, format: DotFormat) -> bool {
     match format {
-        DotFormat::DigitsAndWords | DotFormat::DigitsOnly => count > MAX_DOTS,
+        DotFormat::WithWords | DotFormat::WithoutWords => count > MAX_DOTS,
         DotFormat::CountOnly => count > 1,
     }
 }

@@ -41,8 +41,8 @@ impl<'a> StyledField<'a> {
                 let index = field.values.iter().position(|(value, _)| value == text)?;
                 Some((index, newly_chosen_vote_style(*command)))
             });
-        let is_emphasized = emphasized_field(node, drawn_fields) == Some(field.field);
-        let style = if is_emphasized { SELECTED.patch(BOLD) } else { BOLD };
+        let is_in_reverse_video = field_in_reverse_video(node, drawn_fields) == Some(field.field);
+        let style = if is_in_reverse_video { SELECTED.patch(BOLD) } else { BOLD };
         let changed = field.last_changed_index().map(|index| (index, style));
         Self { field, emphasized_value: vote_for_newly_chosen.or(changed) }
     }
@@ -121,7 +121,7 @@ impl<'a> StyledField<'a> {
 }
 
 /// Returns the field whose change is shown in reverse video, among the `drawn_fields` of `node`.
-pub(super) fn emphasized_field(
+pub(super) fn field_in_reverse_video(
     node: &NodeView,
     drawn_fields: &[&VisibleField],
 ) -> Option<ProcessField> {
@@ -236,7 +236,8 @@ impl ListFormatter<'_> {
         whole.or_else(|| self.lay_out(fitting.last()?))
     }
 
-    /// Picks the spacing: `Wide`, or `Narrow` if that saves a line, or `None` if neither fits.
+    /// Lays out the `shown` entries with wide spacing, or narrow if that saves a line. If neither
+    /// fits, tries without spaces.
     fn lay_out(self, shown: Range<usize>) -> Option<ListLayout> {
         let wrap = |spacing| self.wrap(shown.clone(), spacing);
         let spaced = [Spacing::Wide, Spacing::Narrow].into_iter().filter_map(wrap);

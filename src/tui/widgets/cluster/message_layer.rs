@@ -99,7 +99,7 @@ impl<'a> MessageLayer<'a> {
         let room = self.room_to_the_right(&delivered);
         if !displaced.is_empty() {
             delivered.area = room;
-            self.dots.push(delivered.share_row_with(displaced, DotFormat::DigitsAndWords));
+            self.dots.push(delivered.share_row_with(displaced, DotFormat::WithWords));
             self.spots.push(delivered);
         } else if delivered.label.fits(room.width) {
             delivered.area = delivered.area.intersection(room);

@@ -11,10 +11,10 @@
 //! └─────── a column ───────┘
 //! ```
 //!
-//! A *lane* is the gap above a row of boxes, where the messages wait. It is like a table, with one
-//! *column* per box and one label (the text of a message) per cell. A *wall* is the `║` between two
-//! sides of a partition. A *dot*, `●`, stands for a message without a label, and a *wire*, `┃`,
-//! leads to a message's receiver.
+//! A *lane* is the gap above a row of boxes, where the messages wait. It has one *column* per box.
+//! Each label (the text of a message) gets a *spot* in a column: the area that it may use. A *wall*
+//! is the `║` between two sides of a partition. A *dot*, `●`, stands for a message without a label,
+//! and a *wire*, `┃`, leads to a message's receiver.
 //!
 //! Drawing takes three steps:
 //!

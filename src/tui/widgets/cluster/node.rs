@@ -20,7 +20,7 @@ use ratatui::symbols::border;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Padding, Widget};
 
-use super::fields::{StyledField, emphasized_field};
+use super::fields::{StyledField, field_in_reverse_video};
 use crate::engine::narration::{ReplyStatus, Tally, VisibleField, first_that_fits};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{FailureDetector, ProcessField};
@@ -65,7 +65,7 @@ impl Widget for &NodeView {
         }
         block.render(area, buf);
         draw_lines(lines, inner, buf);
-        if let Some(ballot) = self.title_color_ballot {
+        if let Some(ballot) = self.ballot_that_colors_title {
             let title = nth_row(area.inner(Margin::new(1, 0)), 0);
             fill_title(theme::leader_fill(ballot.leader), title, buf);
         }
@@ -77,8 +77,8 @@ impl Widget for &NodeView {
     }
 }
 
-/// Gives the title `row` the background of `fill`. The border line takes the same color, so it is
-/// visible only on a monochrome screen.
+/// Gives the title `row` the background of `fill`. The border line is hidden by drawing it in that
+/// same color. It is not erased, so a monochrome screen still shows it.
 fn fill_title(fill: Style, row: Rect, buf: &mut Buffer) {
     let background = fill.bg.unwrap_or_default();
     let borders = [border::ROUNDED, border::THICK].map(|set| set.horizontal_top);
@@ -144,7 +144,7 @@ impl NodeView {
 
     fn border_set_and_style(&self) -> (border::Set<'static>, Style) {
         let name_style = process_name_style(self.name.process);
-        match (self.badge, self.title_color_ballot) {
+        match (self.badge, self.ballot_that_colors_title) {
             (Some(NodeBadge::Crashed), _) => (DASHED, PLAIN),
             (Some(NodeBadge::Active), _) => (border::THICK, name_style),
             (Some(NodeBadge::Scouting), _) => (border::ROUNDED, name_style),
@@ -157,13 +157,13 @@ impl NodeView {
     /// Returns the most explicit left and right titles that fit a top border of `width` columns.
     /// The name is never left out.
     fn border_titles(&self, width: u16) -> [Line<'static>; 2] {
-        let role = format!(" {} ", role_name(self.name.process));
+        let padded_role = format!(" {} ", role_name(self.name.process));
         let (label, symbol) = self.badge_spans().unzip();
         let is_outdated = self.badge == Some(NodeBadge::Outdated);
         let long_badge = is_outdated.then(|| Span::styled("thinks it's active", BOLD));
         let labels = chain(long_badge.map(Some), [label]);
-        let candidates = labels.cartesian_product([role.as_str(), " "]);
-        let mut titles = candidates.map(|(label, role)| self.titles(role, label));
+        let candidates = labels.cartesian_product([padded_role.as_str(), " "]);
+        let mut titles = candidates.map(|(label, name_prefix)| self.titles(name_prefix, label));
         // Both titles are padded with a blank, so they may overlap by one column.
         let fits =
             |[left, right]: &[Line<'_>; 2]| left.width() + right.width() <= usize::from(width) + 1;
@@ -187,9 +187,10 @@ impl NodeView {
         Some((Span::styled(label, style), Span::styled(symbol, style)))
     }
 
-    fn titles(&self, role: &str, badge: Option<Span<'static>>) -> [Line<'static>; 2] {
+    fn titles(&self, name_prefix: &str, badge: Option<Span<'static>>) -> [Line<'static>; 2] {
         let name = process_name_span(self.name);
-        let left = Line::from_iter([Span::styled(role.to_owned(), BOLD), name, Span::raw(" ")]);
+        let left =
+            Line::from_iter([Span::styled(name_prefix.to_owned(), BOLD), name, Span::raw(" ")]);
         let mut right = Line::default();
         if let Some(badge) = badge {
             right.push_span(Span::styled(format!(" {badge} "), badge.style));
@@ -302,12 +303,12 @@ pub(super) fn tally_line(
     drawn_fields: &[&VisibleField],
     width: u16,
 ) -> Line<'static> {
-    let has_changed_field = emphasized_field(node, drawn_fields).is_some();
+    let has_changed_field = field_in_reverse_video(node, drawn_fields).is_some();
     let has_just_counted_reply =
         tally.has_changed && tally.replies.iter().all(|(_, reply)| *reply != ReplyStatus::Rejected);
-    let is_emphasized =
+    let is_in_reverse_video =
         has_just_counted_reply && node.changed_fields.is_some() && !has_changed_field;
-    let style = if is_emphasized { SELECTED } else { PLAIN };
+    let style = if is_in_reverse_video { SELECTED } else { PLAIN };
     let progress: Option<Line<'static>> =
         tally.remaining_text().map(|text| Span::styled(text, style).into());
     let dots = |gap: &'static str| {

@@ -104,9 +104,7 @@ impl<'a> Stack<'a> {
             let message = spot.label.message;
             // In a crowded lane, most messages are dots. Ignore the assigned rows there, to leave
             // the dots room.
-            let row = message
-                .assigned_row
-                .filter(|_| has_rows_to_spare || !message.is_in_crowded_lane)?;
+            let row = message.assigned_row.filter(|_| has_rows_to_spare || !message.is_in_crowd)?;
             rows.get(usize::from(row))
         };
         let mut free_rows = rows.clone();
@@ -185,9 +183,9 @@ impl<'a> Stack<'a> {
     fn longest_format_in(&self, row: Rect) -> DotFormat {
         let mut nearby = self.spots.iter().filter(|spot| spot.area.y.abs_diff(row.y) <= 1);
         if nearby.any(|spot| spot.label.message.is_just_lost()) {
-            DotFormat::DigitsOnly
+            DotFormat::WithoutWords
         } else {
-            DotFormat::DigitsAndWords
+            DotFormat::WithWords
         }
     }
 }

@@ -353,7 +353,7 @@ impl RoleTable<'_> {
 /// Returns the name of `node` with its badge, in the colors that the title of its box would have.
 fn name_line(picture: &ClusterPicture<'_>, node: &NodeView, format: CellFormat) -> Line<'static> {
     let mut name = process_name_span(node.name);
-    if let Some(ballot) = node.title_color_ballot.filter(|_| !picture.has_selection) {
+    if let Some(ballot) = node.ballot_that_colors_title.filter(|_| !picture.has_selection) {
         name = name.style(leader_fill(ballot.leader));
     }
     let mut line = Line::from(name);
@@ -428,12 +428,12 @@ impl<'a> CellMessages<'a> {
 
     fn draw(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
         let Some(label) = self.label else {
-            let dots = self.dots.format_to_fit(DotFormat::DigitsAndWords, area.width);
+            let dots = self.dots.format_to_fit(DotFormat::WithWords, area.width);
             dots.draw(area, buf, clicks);
             return;
         };
         let spare = area.width.saturating_sub(self.label_width());
-        let dots = self.dots.format_to_fit(DotFormat::DigitsOnly, spare);
+        let dots = self.dots.format_to_fit(DotFormat::WithoutWords, spare);
         let [label_area, dot_area] = split_off_right(area, dots.width());
         label.place(label_area).draw(buf, clicks);
         dots.draw(dot_area, buf, clicks);

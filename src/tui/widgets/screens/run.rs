@@ -187,7 +187,7 @@ impl RunScreen<'_> {
                     &mut state.clicks,
                 );
             }
-            Some(placement @ (TextPlacement::Below | TextPlacement::BlankRows)) => {
+            Some(placement @ (TextPlacement::Below | TextPlacement::ReservedRowsBelow)) => {
                 // While a delivery is animated, the scene is the one before the step. Use the vote
                 // grid from after the step. Otherwise the text beside the grid would rewrap when
                 // the message arrives.
@@ -207,7 +207,7 @@ impl RunScreen<'_> {
                 let text_rows = self.text_rows(&height_for_page, placement, extra_narration_rows);
 
                 let shows_log_grid = self.scene.shows_log_grid
-                    && self.scene.text_placement == Some(TextPlacement::BlankRows);
+                    && self.scene.text_placement == Some(TextPlacement::ReservedRowsBelow);
                 let log_rows = u16::from(shows_log_grid) * min_log_grid_height(&self.scene.history);
                 let text_area;
                 [content_area, narration_area, text_area] = split(text_rows.max(log_rows));
@@ -227,19 +227,20 @@ impl RunScreen<'_> {
     /// need, either to a panel at the bottom or to the narration.
     fn text_rows(
         &self,
-        text_panel: &TextPanelHeight,
+        text_height: &TextPanelHeight,
         placement: TextPlacement,
         extra_narration_rows: u16,
     ) -> u16 {
-        // When the user leaves a lesson's page for free play, the text's rows stay blank, and one
-        // of them goes to the narration's new "Next:" line.
-        let next_line_rows = u16::from(placement == TextPlacement::BlankRows);
+        let TextPanelHeight { height: allotted_height, needed_height } = *text_height;
+        // When the user leaves a lesson's page for free play, the text's rows stay reserved, and
+        // one of them goes to the narration's new "Next:" line.
+        let next_line_rows = u16::from(placement == TextPlacement::ReservedRowsBelow);
         let min_rows = if self.panel == PanelPlace::Bottom {
             0
         } else {
-            text_panel.height.saturating_sub(extra_narration_rows + next_line_rows)
+            allotted_height.saturating_sub(extra_narration_rows + next_line_rows)
         };
-        text_panel.needed_height.clamp(min_rows, text_panel.height)
+        needed_height.clamp(min_rows, allotted_height)
     }
 
     /// Returns where the lesson's text goes, or `None` if there is none or it is covered by a menu
@@ -255,9 +256,9 @@ impl RunScreen<'_> {
         }
     }
 
-    /// Returns the key hint at the end of the narration. If too many messages have been collapsed
-    /// to dots, `●`, it offers to expand them. Otherwise it offers to open the hidden panel. A
-    /// lesson doesn't need that hint, because its key bar has it.
+    /// Returns the key hint at the end of the narration. If any message of a crowd has been
+    /// collapsed to a dot, `●`, it offers to expand the dots. Otherwise it offers to open the
+    /// hidden panel. A lesson doesn't need that hint, because its key bar has it.
     fn corner_hint(&self, content_area: Rect) -> String {
         let cluster_rows = match self.panel {
             PanelPlace::Hidden | PanelPlace::Side(_) => Some(content_area.height),
@@ -326,6 +327,8 @@ impl RunScreen<'_> {
 
     fn draw_main_content(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
         let scene = self.scene;
+        // These are the pseudocode and the logs that a lesson's page draws around the cluster, not
+        // the tabbed panel.
         state.is_code_or_log_cut_off =
             scene.has_code_or_log_panel() && !CodeAndLogPanels::new(scene, area).all_fit;
         main_content::draw(scene, area, buf, &mut state.clicks);
@@ -449,8 +452,8 @@ fn box_count_beside_side_column(scene: &Scene<'_>) -> u16 {
 fn side_column_width(scene: &Scene<'_>, screen_width: u16) -> Option<u16> {
     let boxes = box_count_beside_side_column(scene);
     let spare = screen_width.checked_sub(boxes * COMFORTABLE_BOX_WIDTH + MIN_SIDE_COLUMN_WIDTH)?;
-    // The boxes first grow to fit long labels. The side column gets half of the remaining width,
-    // and all that the boxes can't use once they have their maximum width.
+    // The boxes first grow to fit long labels. The rest is split evenly between them and the side
+    // column. Once the boxes reach their maximum width, any further width goes to the side column.
     let width_with_half_of_rest =
         MIN_SIDE_COLUMN_WIDTH + spare.saturating_sub(boxes * EXTRA_BOX_WIDTH_FOR_LONG_LABELS) / 2;
     let width = width_with_half_of_rest.max(screen_width.saturating_sub(boxes * MAX_BOX_WIDTH));

@@ -45,12 +45,12 @@ pub(crate) fn faq_picker(
     entries.extend(searches.map(PickerEntry::ranked_lower));
     entries.extend(reference_entries().map(|entry| entry.ranked_lower().search_only()));
     Picker::new("Type a question, or browse", entries)
-        .with_entry_from_filter(reach_entry_from_filter)
-        .with_question_filter()
+        .with_entry_from_typed_text(entry_for_reach_question)
+        .with_search_by_question()
 }
 
 /// Returns an entry that passes `text` to the model checker, if it begins like a `reach` question.
-fn reach_entry_from_filter(text: &str) -> Option<PickerEntry> {
+fn entry_for_reach_question(text: &str) -> Option<PickerEntry> {
     if !resembles_reach_query(text) {
         return None;
     }
@@ -185,7 +185,8 @@ fn current_run_question_entries(scene_input: &SceneInput<'_>) -> Vec<PickerEntry
 }
 
 fn describe_chosen_commands(scene_input: &SceneInput<'_>) -> String {
-    if RunHistory::new(scene_input).spoiler == Some(Spoiler::Answer) {
+    let must_withhold_answer = RunHistory::new(scene_input).spoiler == Some(Spoiler::Answer);
+    if must_withhold_answer {
         return "Answer the question on this page first.".to_owned();
     }
     let votes = scene_input.run.quorum_completing_votes().take(MAX_LISTED_SLOTS);

@@ -28,7 +28,7 @@ pub(crate) fn jump_picker(session: &Session, library: &ContentLibrary, unix_time
         entries.extend(others.map(|run| saved_run_entry(run, unix_time).with_group("Other runs")));
     }
     Picker::new("Jump to a step number or event", entries)
-        .with_entry_from_filter(step_entry_from_filter)
+        .with_entry_from_typed_text(entry_for_step_number)
         .with_filtering_enabled()
 }
 
@@ -48,7 +48,7 @@ fn page_picker(guide: &Guide) -> Picker {
     Picker::new("Jump to a page", entries).with_filtering_enabled().with_selected(selected)
 }
 
-fn step_entry_from_filter(text: &str) -> Option<PickerEntry> {
+fn entry_for_step_number(text: &str) -> Option<PickerEntry> {
     let step = text.parse().ok()?;
     Some(PickerEntry::new(format!("Step {step}"), AppCommand::GoToStep(step)))
 }
@@ -85,7 +85,8 @@ fn event_entries(play: &FreePlay) -> Vec<PickerEntry> {
 fn caption_entries(run: &RunTree) -> impl Iterator<Item = PickerEntry> {
     run.captioned_nodes().filter_map(|node| {
         let label = format!("\"{}\"", run.caption_at_node(node)?);
-        let entry = PickerEntry::new(label, AppCommand::GoToNode(node)).with_group("Captions");
+        let entry =
+            PickerEntry::new(label, AppCommand::GoToRunTreeNode(node)).with_group("Captions");
         Some(entry.with_status(format!("step {}", run.step_number_of(node))))
     })
 }
@@ -94,7 +95,7 @@ fn branch_entries(run: &RunTree) -> impl Iterator<Item = PickerEntry> {
     run.branches().into_iter().map(|branch| {
         let name = run.branch_name(branch.start).unwrap_or("First branch");
         let marker = if branch.is_current { " (current)" } else { "" };
-        PickerEntry::new(format!("{name}{marker}"), AppCommand::GoToNode(branch.end))
+        PickerEntry::new(format!("{name}{marker}"), AppCommand::GoToRunTreeNode(branch.end))
             .with_group("Ends of branches")
             .with_status(format!("step {}", branch.length))
     })

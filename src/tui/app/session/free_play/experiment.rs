@@ -1,5 +1,6 @@
 //! Creates *experiments*: runs that open on top of another session for the user to play with. An
 //! experiment is a copy of the run on a lesson's page, or a generated run such as a counterexample.
+//! Its [`Visibility`] holds both what the screen shows and where the run came from, its [`Origin`].
 
 use super::origin::Origin;
 use super::visibility::Visibility;
@@ -12,7 +13,7 @@ use crate::lesson::LessonFrame;
 use crate::tui::app::input::InputError;
 
 /// Creates an experiment from a copy of `run`, which a lesson is showing at `frame`.
-pub(crate) fn on_page(frame: &LessonFrame, run: &RunTree) -> FreePlay {
+pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay {
     use HideableConcept::{Chosen, RuleChanges, SandboxDetails, Status};
     let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
     let is_task = frame.task().is_some();
