@@ -103,7 +103,7 @@ impl Tally {
             return None;
         };
         let is_for_leader = *to == leader.id.into();
-        let request = message.phase_request().filter(|_| is_for_leader)?;
+        let request = message.request_made_or_answered().filter(|_| is_for_leader)?;
         // The leader ignores the outcome of an election that it has moved on from.
         if matches!(request, PhaseRequest::P1a(ballot) if ballot != leader.ballot_num) {
             return None;

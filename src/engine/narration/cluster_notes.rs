@@ -170,7 +170,7 @@ pub fn lagging_replica_note(world: &World) -> Option<String> {
     let leader = world.current_leader()?.id;
     let is_reachable_and_idle = |id: ProcessId| {
         let has_incoming_message = world.network().all_copies().any(|envelope| envelope.to == id);
-        world.can_reach(leader, id) && !has_incoming_message
+        world.can_exchange_messages(leader, id) && !has_incoming_message
     };
     let highest_slot_out = world.most_advanced_replica().slot_out;
     let lagging = world

@@ -64,7 +64,7 @@ fn implementation_of(bug: Bug) -> Implementation {
 }
 
 /// A role into which bugs can be injected.
-pub(crate) trait Injectable: Role {
+pub(crate) trait RoleWithBugs: Role {
     /// Returns the interceptor of `bug`, or `None` if it has none in this role.
     fn interceptor(bug: Bug) -> Option<Interceptor<Self>>;
 
@@ -90,10 +90,10 @@ pub(crate) trait Injectable: Role {
     }
 }
 
-/// Implements [`Injectable`] for the roles that [`Implementation`] has a variant for.
+/// Implements [`RoleWithBugs`] for the roles that [`Implementation`] has a variant for.
 macro_rules! injectable {
     ($($role:ident),+) => {$(
-        impl Injectable for $role {
+        impl RoleWithBugs for $role {
             fn interceptor(bug: Bug) -> Option<Interceptor<Self>> {
                 let Implementation::$role(interceptor) = implementation_of(bug) else {
                     return None;
@@ -106,7 +106,7 @@ macro_rules! injectable {
 
 injectable!(Acceptor, Leader, Replica);
 
-impl Injectable for Client {
+impl RoleWithBugs for Client {
     fn interceptor(_: Bug) -> Option<Interceptor<Self>> {
         None
     }
@@ -124,7 +124,7 @@ pub(crate) struct Delivery<'a> {
 
 impl Delivery<'_> {
     /// Passes the message to the next enabled bug or, if there is none, to the correct handler.
-    fn proceed<R: Injectable>(&mut self, role: &mut R) {
+    fn proceed<R: RoleWithBugs>(&mut self, role: &mut R) {
         match self.remaining_bugs.find_map(|&bug| R::interceptor(bug)) {
             Some(intercept) => intercept(role, self),
             None => role.handle(self.ctx, self.from, &self.message, self.output),

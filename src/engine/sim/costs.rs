@@ -116,7 +116,7 @@ impl RunCosts {
             (Message::Decision { .. }, Some(delivered)) => &delivered.message,
             _ => message,
         };
-        match cause.phase_request() {
+        match cause.request_made_or_answered() {
             Some(PhaseRequest::P1a(ballot)) => Some(self.election_cost_mut(ballot)),
             Some(PhaseRequest::P2a(pvalue)) if step.before.history().is_reproposal(pvalue) => {
                 Some(self.election_cost_mut(pvalue.ballot))

@@ -49,13 +49,15 @@ pub enum WaitCause {
     LateOrLost(Action),
     /// This leader is passive, but will time out and take over.
     AwaitingTakeoverBy(LeaderId),
-    /// The leader is still repeating phase 2 for this many earlier slots. Only in timed mode.
+    /// The leader is still in phase 2 for this many earlier slots, as it is after a takeover. This
+    /// is reported only in timed mode.
     Reproposing(usize),
     /// The reply has to come from one of these processes. Each is down, or its link to the waiter
     /// is cut in at least one direction.
     Unreachable(Vec<ProcessId>),
     /// This leader's commander has exited without a decision, although the leader is still active.
-    /// This happens only with a bug, or with the option `lower_p2b: exit`.
+    /// This happens only with a bug, or if the option `lower_p2b` makes a commander exit on a `p2b`
+    /// with a lower ballot than its own.
     CommanderExited(LeaderId),
     /// This replica has performed the command, and won't respond again (the paper's Figure 1).
     AlreadyResponded(ProcessId),
@@ -170,7 +172,7 @@ pub(super) fn root_waits_of_client(
     let wait = |cause| WaitForReply::new(client, AwaitedReply::Response(command), cause);
     let mut replicas: Vec<&Replica> =
         world.replicas().iter().map(|process| &*process.state).collect();
-    replicas.retain(|replica| world.can_reach(client, replica.id));
+    replicas.retain(|replica| world.can_exchange_messages(client, replica.id));
     if replicas.is_empty() {
         let all = world.cluster().replicas().map(ProcessId::from).collect();
         return vec![(None, wait(WaitCause::Unreachable(all)))];
@@ -225,11 +227,13 @@ fn root_wait_of_replica(world: &World, replica: &Replica) -> WaitForReply {
     let wait = |cause| WaitForReply::new(replica.id, AwaitedReply::Decision(slot), cause);
     let resend = wait(WaitCause::LateOrLost(Action::Resend(replica.id.into())));
     let decision_holders = processes_that_know_decision(world, slot);
-    if decision_holders.iter().any(|&id| world.can_reach(replica.id, id)) {
+    if decision_holders.iter().any(|&id| world.can_exchange_messages(replica.id, id)) {
         return resend;
     }
-    let (mut reachable, unreachable): (Vec<_>, Vec<_>) =
-        world.cluster().leaders().partition(|&leader| world.can_reach(replica.id, leader));
+    let (mut reachable, unreachable): (Vec<_>, Vec<_>) = world
+        .cluster()
+        .leaders()
+        .partition(|&leader| world.can_exchange_messages(replica.id, leader));
     let has_garbage_collected = |&leader: &LeaderId| slot < world.leader_state(leader).gc_slot;
     if !replica.proposals.contains_key(&slot) || reachable.iter().any(has_garbage_collected) {
         return wait(WaitCause::Unreachable(decision_holders));
@@ -240,7 +244,7 @@ fn root_wait_of_replica(world: &World, replica: &Replica) -> WaitForReply {
     let wait_via = |&id: &LeaderId| {
         let leader = world.leader_state(id);
         if !leader.is_active_or_campaigning() {
-            let will_time_out = world.rival_replying_to_pings(id).is_none();
+            let will_time_out = world.monitored_leader_that_replies(id).is_none();
             return will_time_out.then(|| wait(WaitCause::AwaitingTakeoverBy(id)));
         }
         if leader.needs_proposal_for(world.context(), slot) {
@@ -294,7 +298,7 @@ fn wait_of_commander(world: &World, leader: &Leader, pvalue: PValue) -> Option<W
 
 fn cause_of_missing_replies(world: &World, leader: LeaderId, quorum: QuorumTally) -> WaitCause {
     let waitfor = quorum.waitfor();
-    let unreachable = waitfor.filter(|acceptor| !world.can_reach(leader, acceptor));
+    let unreachable = waitfor.filter(|acceptor| !world.can_exchange_messages(leader, acceptor));
     // A bug that was just enabled may have shrunk the quorum so far that the replies already
     // received suffice. The leader still needs one more reply, because only then does it check the
     // quorum again.

@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn cut_links_that_form_groups_are_shown_as_one_partition() {
+    fn cut_links_that_form_groups_are_shown_as_those_groups() {
         assert_eq!(cut("L0 | A0").union(&cut("L0 | A1")).two_way_cuts().len(), 1);
         assert_eq!(cut("R0 | R1 | C0").to_string(), "C0 | R0 | R1");
         let overlapping_cuts = cut("R0 L0 A0 | R1 L1 A1 A2").union(&cut("L1 | A2"));

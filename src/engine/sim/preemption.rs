@@ -125,7 +125,7 @@ impl TakeoverGoal {
         let (rejecting, willing): (Vec<_>, Vec<_>) = scout
             .waitfor
             .iter()
-            .filter(|&acceptor| world.can_reach(self.rival, acceptor))
+            .filter(|&acceptor| world.can_exchange_messages(self.rival, acceptor))
             .partition(|&acceptor| world.promised_ballot(acceptor) > Some(ballot));
         let can_win = willing.len() >= scout.quorum(world.context()).missing_reply_count();
         let acceptor = if ballot > self.ballot && can_win {
@@ -201,7 +201,7 @@ impl TakeoverGoal {
         events.iter().filter_map(Event::message_in_flight).any(|envelope| {
             match (envelope.to, &envelope.message) {
                 (ProcessId::Acceptor(acceptor), Message::P2a { .. }) => {
-                    world.can_reach(self.target, acceptor)
+                    world.can_exchange_messages(self.target, acceptor)
                         && world.promised_ballot(acceptor) > Some(self.ballot)
                 }
                 _ => {
@@ -215,7 +215,7 @@ impl TakeoverGoal {
     /// Returns a `p1a` or `p2a` for which the target awaits a reply from `acceptor`, provided that
     /// the two can reach each other.
     fn unanswered_request_of_target(&self, world: &World, acceptor: AcceptorId) -> Option<Message> {
-        if !world.can_reach(self.target, acceptor) {
+        if !world.can_exchange_messages(self.target, acceptor) {
             return None;
         }
         let leader = world.leader_state(self.target);
@@ -242,7 +242,8 @@ fn next_round_trip_action(
 ) -> Action {
     let promised = world.promised_ballot(acceptor);
     let is_reply = |message: &Message| {
-        message.phase_request() == request.phase_request() && message.ballot() == promised
+        message.request_made_or_answered() == request.request_made_or_answered()
+            && message.ballot() == promised
     };
     let network = world.network();
     let reply = network.find_on_link(acceptor, leader, is_reply);

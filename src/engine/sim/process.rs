@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::Envelope;
-use crate::engine::protocol::interceptors::Injectable;
+use crate::engine::protocol::interceptors::RoleWithBugs;
 use crate::engine::protocol::{
     Acceptor, Client, HandlerBranch, HandlerOutput, Leader, LocalDelivery, Message, ProcessId,
     ProtocolContext, Replica,
@@ -42,10 +42,11 @@ impl<R: Clone> Process<R> {
         message: &Message,
     ) -> HandlerOutput
     where
-        R: Injectable,
+        R: RoleWithBugs,
     {
         self.run(|role, output| {
             role.handle_with_bugs(ctx, from, message, output);
+            // The option `local` is about a leader's own `adopted` and `preempted` messages.
             if ctx.options.local == LocalDelivery::Instant {
                 deliver_leader_internal_messages(role, ctx, output);
             }
@@ -58,7 +59,7 @@ impl<R: Clone> Process<R> {
     /// made a field volatile since the crash.
     pub(super) fn reset(&mut self, ctx: &ProtocolContext, is_up: bool)
     where
-        R: Injectable,
+        R: RoleWithBugs,
     {
         self.state_mut().lose_volatile_state(ctx);
         self.up = is_up;
@@ -67,7 +68,7 @@ impl<R: Clone> Process<R> {
 
 /// Lets a leader handle the `adopted` and `preempted` messages of its own scouts and commanders at
 /// once, in order.
-fn deliver_leader_internal_messages<R: Injectable>(
+fn deliver_leader_internal_messages<R: RoleWithBugs>(
     role: &mut R,
     ctx: &ProtocolContext,
     output: &mut HandlerOutput,

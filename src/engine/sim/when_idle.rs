@@ -67,7 +67,8 @@ fn resend_of_missed_p1a(world: &World) -> Option<Action> {
             .active_configurations()
             .flat_map(|configuration| context.acceptors_of(configuration).iter());
         let lagging_acceptor = acceptors.find(|&id| {
-            world.can_reach(leader.id, id) && world.promised_ballot(id) < Some(leader.ballot_num)
+            world.can_exchange_messages(leader.id, id)
+                && world.promised_ballot(id) < Some(leader.ballot_num)
         })?;
         Some(Action::ResendP1a(leader.id, lagging_acceptor))
     })
@@ -86,7 +87,9 @@ fn next_candidate(world: &World) -> Option<LeaderId> {
     if has_leader {
         return None;
     }
-    reaching_quorum.into_iter().find(|&leader| world.rival_replying_to_pings(leader).is_none())
+    reaching_quorum
+        .into_iter()
+        .find(|&leader| world.monitored_leader_that_replies(leader).is_none())
 }
 
 /// Returns `true` if `client` is ready for a new command. It submits one at a time, but gives up on

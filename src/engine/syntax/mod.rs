@@ -2,9 +2,11 @@
 //!
 //! The *action language* is how users and files write steps: `elect L0; deliver L0>A1 p1a`.
 //!
-//! - [`parse_actions`] turns typed input into [`Action`](crate::engine::sim::Action)s, and
+//! - [`parse_actions`] turns text into [`Action`](crate::engine::sim::Action)s, and
 //!   [`format_action`] turns an action back into text.
-//! - [`Scenario`] and [`Lesson`] are the two file formats. Both are loaded by [`parse_ron`].
+//! - [`parse_reach`] parses the question whether the acceptors can end up with given votes.
+//! - [`Scenario`] and [`Lesson`] are the two file formats. Both are loaded by [`parse_ron`]. The
+//!   `*Spec` types are the parts of a lesson's page as they are written in the file.
 //! - A [`FileError`] has a line and a column. An error that is found after parsing is a
 //!   [`FieldError`], which can be converted to a `FileError`.
 //!
@@ -24,7 +26,7 @@ mod ron_file;
 mod scenario;
 
 pub use action::{format_action, parse_action};
-pub use action_script::{format_steps, parse_actions, parse_typed_actions};
+pub use action_script::{format_steps, parse_actions, parse_actions_rejecting_typos};
 pub(crate) use error::quote_user_input;
 pub use error::{
     ActionError, FileError, TextPosition, did_you_mean, escape_unprintable, is_unprintable,

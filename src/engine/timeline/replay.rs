@@ -403,7 +403,7 @@ fn is_counterpart(one: &Message, other: &Message) -> bool {
 impl MessageKey {
     /// Returns `None` unless `envelope` is a message of phase 1 or phase 2.
     fn of(envelope: &Envelope) -> Option<Self> {
-        let (ballot, slot) = match envelope.message.phase_request()? {
+        let (ballot, slot) = match envelope.message.request_made_or_answered()? {
             PhaseRequest::P1a(ballot) => (ballot, None),
             PhaseRequest::P2a(pvalue) => (pvalue.ballot, Some(pvalue.slot)),
         };

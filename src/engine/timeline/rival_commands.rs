@@ -156,8 +156,10 @@ fn propose_directly(mut run: RunTree, slot: Slot, leaders: [LeaderId; 2]) -> Opt
 /// vote, a single step shows both the reported vote and its effect on the rival's proposal.
 fn pick_voter(world: &World, leader: LeaderId, rival: LeaderId) -> Option<AcceptorId> {
     let quorum = world.context().quorum_subject_to_bugs(Phase::One, world.current_configuration());
-    let reached_by_leader = quorum.members().filter(|acceptor| world.can_reach(leader, acceptor));
-    let reached_by_both = reached_by_leader.filter(|acceptor| world.can_reach(rival, acceptor));
+    let reached_by_leader =
+        quorum.members().filter(|acceptor| world.can_exchange_messages(leader, acceptor));
+    let reached_by_both =
+        reached_by_leader.filter(|acceptor| world.can_exchange_messages(rival, acceptor));
     // If no acceptor is reached by both leaders, the rival won't hear of the vote.
     reached_by_both.iter().take(quorum.size()).last().or(reached_by_leader.iter().next())
 }

@@ -162,7 +162,7 @@ fn schedule_submits_nothing_without_a_quorum() {
 /// Returns `true` if some client reaches a majority through a replica and a leader.
 fn is_available(world: &World) -> bool {
     let cluster = world.cluster();
-    let linked = |a: ProcessId, b: ProcessId| world.can_reach(a, b);
+    let linked = |a: ProcessId, b: ProcessId| world.can_exchange_messages(a, b);
     let mut leaders = cluster.leaders().filter(|&id| reaches_majority(world, id));
     leaders.any(|leader| {
         let mut replicas = cluster.replicas().filter(|&id| linked(id.into(), leader.into()));

@@ -5,7 +5,8 @@
 //! make sure that [`IncrementalCheck::scopes_to_recheck`] selects its scope whenever a step could
 //! affect it.
 //!
-//! Codes with R, A and C, such as R1, are the paper's. Those with D are invariants that we derived.
+//! Each invariant has a label. R1, A1, C1 and so on are from *Paxos Made Moderately Complex*. The
+//! labels that begin with D are for invariants that we derived.
 
 use std::collections::BTreeSet;
 use std::iter::zip;
@@ -40,8 +41,8 @@ pub(crate) fn violates_agreement(world: &World, history: &History) -> bool {
     slots.into_iter().any(is_violated)
 }
 
-/// Returns `true` if two commands are chosen for `slot` or two are decided (invariant D2), or if
-/// two replicas have different decisions for it (R1).
+/// Returns `true` if two commands are chosen for `slot` or sent in `decision` messages (invariant
+/// D2), or if two replicas have recorded different decisions for it (R1).
 pub(crate) fn violates_agreement_in(world: &World, history: &History, slot: Slot) -> bool {
     let check = InvariantCheck::new(world, history);
     let chosen = check.chosen_commands(slot);
@@ -107,7 +108,7 @@ impl<'a> InvariantCheck<'a> {
     ) -> Vec<Violation> {
         let ballots = scouts.chain(commanders.map(|pvalue| &pvalue.ballot));
         flatten_violations([
-            self.check_leader_has_majority(leader),
+            self.check_leader_has_quorum(leader),
             self.check_ballots_used_once(leader),
             check_no_ballot_ahead(leader, ballots.copied()),
         ])
@@ -333,7 +334,7 @@ impl<'a> InvariantCheck<'a> {
     }
 
     /// D6: if `leader` is active, a phase 1 quorum has promised its ballot or a higher one.
-    fn check_leader_has_majority(&self, leader: &Leader) -> Option<Violation> {
+    fn check_leader_has_quorum(&self, leader: &Leader) -> Option<Violation> {
         let ballot = leader.ballot_num;
         let has_promised_ballot_or_higher =
             |acceptor| self.world.promised_ballot(acceptor) >= Some(ballot);

@@ -71,7 +71,7 @@ impl NewCommandBlocker {
             return Some(least_blocked.map_or(Self::NoLeader, |(_, blocker)| blocker));
         }
         let deferral_risk = iproduct!(&unblocked, &blocked)
-            .filter(|(leader, (rival, _))| futures.world.can_reach(leader.id, rival.id))
+            .filter(|(leader, (rival, _))| futures.world.can_exchange_messages(leader.id, rival.id))
             .max_by_key(|(_, (rival, _))| rival.is_active_or_campaigning())
             .map(|(leader, (rival, why))| {
                 Self::DefersToBlockedLeader(leader.id, rival.id, why.clone().into())
@@ -153,7 +153,7 @@ fn check_leader(futures: &PossibleFutures<'_>, leader: &Leader) -> Result<(), Ne
     world
         .cluster()
         .replicas()
-        .filter(|&replica| world.can_reach(replica, leader.id))
+        .filter(|&replica| world.can_exchange_messages(replica, leader.id))
         .map(|replica| check_replica(world, world.replica_state(replica)))
         .find_or_first(Result::is_ok)
         .unwrap_or(Err(NewCommandBlocker::NoReplica(leader.id)))?;
@@ -175,12 +175,12 @@ fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlock
     // `peer` may be `replica` itself.
     let can_catch_up = world.replicas().iter().any(|peer| {
         peer.state.slot_out >= first_slot_leaders_can_repeat
-            && world.can_reach(replica.id, peer.state.id)
+            && world.can_exchange_messages(replica.id, peer.state.id)
     });
     if !can_catch_up {
         return Err(NewCommandBlocker::ReplicaBehind(replica.id));
     }
-    if !world.cluster().clients().any(|client| world.can_reach(client, replica.id)) {
+    if !world.cluster().clients().any(|client| world.can_exchange_messages(client, replica.id)) {
         return Err(NewCommandBlocker::NoClient(replica.id));
     }
     Ok(())

@@ -1,7 +1,9 @@
 //! What may still happen in a cluster if nothing else fails and nothing is repaired.
 //!
 //! When in doubt, the `may_*` methods return `true`, so only their `false` is certain. A slot is
-//! *open* until a decision has been sent for it. A leader's *rivals* are the other leaders.
+//! *open* until a decision has been sent for it. A leader's *rivals* are the other leaders. A
+//! leader is *campaigning* while it is in phase 1 and has not been preempted, and *idle* if it has
+//! begun no election since it last started.
 
 use itertools::{Itertools, chain};
 
@@ -91,8 +93,9 @@ impl<'a> PossibleFutures<'a> {
 impl PossibleFutures<'_> {
     /// Returns `true` if `leader` is active or in phase 1, and nothing will preempt it.
     pub(super) fn stays_in_charge(&self, leader: &Leader) -> bool {
-        let is_threat =
-            |rival| self.can_be_preempted_by(leader, rival) && self.may_start_election(rival);
+        let is_threat = |rival| {
+            self.can_be_preempted_by(leader, rival) && self.may_start_election_unprovoked(rival)
+        };
         leader.is_active_or_campaigning()
             && self.potential_preemptors(leader).next().is_none()
             && !self.running_leaders().any(is_threat)
@@ -108,14 +111,14 @@ impl PossibleFutures<'_> {
     /// Returns `true` if `leader` would stay passive for as long as `rival` is in charge.
     pub(super) fn defers_to(&self, leader: &Leader, rival: LeaderId) -> bool {
         self.world.context().options.on_preempted == OnPreempted::Wait
-            && self.world.can_reach(leader.id, rival)
+            && self.world.can_exchange_messages(leader.id, rival)
             && self
                 .clock
-                .is_none_or(|clock| clock.waits_long_enough_for_pongs(leader.id, rival, self.world))
+                .is_none_or(|clock| clock.would_wait_if_preempted_by(leader.id, rival, self.world))
     }
 
     /// Returns `true` if `leader` may start an election even if no rival starts a new one first.
-    fn may_start_election(&self, leader: &Leader) -> bool {
+    fn may_start_election_unprovoked(&self, leader: &Leader) -> bool {
         let keeps_trusting = |rival| {
             !self.world.leader_state(rival).is_idle()
                 && self.clock.is_none_or(|clock| {
@@ -123,7 +126,7 @@ impl PossibleFutures<'_> {
                 })
         };
         let leads_or_trusts_rival = leader.is_active_or_campaigning()
-            || self.world.rival_replying_to_pings(leader.id).is_some_and(keeps_trusting);
+            || self.world.monitored_leader_that_replies(leader.id).is_some_and(keeps_trusting);
         let would_wait_for = |rival| self.defers_to(leader, rival) && keeps_trusting(rival);
         let may_be_preempted = !leader.is_idle() || self.has_adopted_or_preempted_in_flight(leader);
         !leads_or_trusts_rival
@@ -189,7 +192,12 @@ impl<'a> PossibleFutures<'a> {
         leader.commanders.iter().filter_map(|(pvalue, commander)| {
             let quorum = commander.quorum(self.world.context());
             let may_finish = self.is_open(pvalue.slot)
-                && self.may_reach_quorum(leader, quorum, pvalue.ballot, Some(pvalue.slot));
+                && self.may_collect_enough_replies(
+                    leader,
+                    quorum,
+                    pvalue.ballot,
+                    Some(pvalue.slot),
+                );
             may_finish.then_some(pvalue)
         })
     }
@@ -202,7 +210,7 @@ impl<'a> PossibleFutures<'a> {
             .replicas()
             .iter()
             .map(|process| &process.state)
-            .filter(|replica| self.world.can_reach(replica.id, leader.id));
+            .filter(|replica| self.world.can_exchange_messages(replica.id, leader.id));
         let mut slots =
             reachable_replicas.flat_map(|replica| replica.proposals.keys().copied()).collect_vec();
         if !(leader.active && self.stays_in_charge(leader)) {
@@ -214,7 +222,7 @@ impl<'a> PossibleFutures<'a> {
 
     /// Returns `true` if `leader` may still get the replies that `quorum` lacks in `ballot`.
     /// `quorum` is the tally of the commander for `slot`, or of the scout if `slot` is `None`.
-    fn may_reach_quorum(
+    fn may_collect_enough_replies(
         &self,
         leader: &Leader,
         quorum: QuorumTally,
@@ -226,7 +234,8 @@ impl<'a> PossibleFutures<'a> {
         });
         let senders = replies.map(|envelope| envelope.from).collect_vec();
         let silent = quorum.waitfor().filter(|acceptor| {
-            !senders.contains(&acceptor.into()) && !self.world.can_reach(leader.id, acceptor)
+            !senders.contains(&acceptor.into())
+                && !self.world.can_exchange_messages(leader.id, acceptor)
         });
         quorum.with_replies_from_all_except(silent).is_reached()
     }
@@ -250,10 +259,10 @@ impl<'a> PossibleFutures<'a> {
         leader.active
             || self.has_adopted_or_preempted_in_flight(leader)
             || scout.is_some_and(|scout| {
-                self.may_reach_quorum(leader, scout.quorum(world.context()), ballot, None)
+                self.may_collect_enough_replies(leader, scout.quorum(world.context()), ballot, None)
             })
             || is_connected_to_quorum(Phase::One)
-                && (scout.is_some() || self.may_start_election(leader))
+                && (scout.is_some() || self.may_start_election_unprovoked(leader))
     }
 
     /// Returns `true` if a new command may get to `leader`, from a replica or in a `p1b`.

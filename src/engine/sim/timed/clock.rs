@@ -174,7 +174,7 @@ impl Clock {
 
     /// Returns `true` if `leader` would wait after `rival` preempts it, and `rival`'s replies to
     /// its pings (the pongs) would come often enough to keep it from timing out.
-    pub(in crate::engine::sim) fn waits_long_enough_for_pongs(
+    pub(in crate::engine::sim) fn would_wait_if_preempted_by(
         &self,
         leader: LeaderId,
         rival: LeaderId,

@@ -258,7 +258,11 @@ impl World {
     }
 
     /// Returns `true` if both processes are up and the link between them works in both directions.
-    pub fn can_reach(&self, one: impl Into<ProcessId>, other: impl Into<ProcessId>) -> bool {
+    pub fn can_exchange_messages(
+        &self,
+        one: impl Into<ProcessId>,
+        other: impl Into<ProcessId>,
+    ) -> bool {
         let (one, other) = (one.into(), other.into());
         self.can_send(one, other) && self.can_send(other, one)
     }
@@ -272,12 +276,11 @@ impl World {
     }
 
     /// Returns a leader that `leader` monitors, and that replies to its pings.
-    pub(crate) fn rival_replying_to_pings(&self, leader: LeaderId) -> Option<LeaderId> {
+    pub(crate) fn monitored_leader_that_replies(&self, leader: LeaderId) -> Option<LeaderId> {
         let monitored = self.leader_state(leader).monitored_ballots(self.context());
-        monitored
-            .into_iter()
-            .map(|ballot| ballot.leader)
-            .find(|&rival| self.can_reach(leader, rival) && !self.leader_state(rival).is_idle())
+        monitored.into_iter().map(|ballot| ballot.leader).find(|&rival| {
+            self.can_exchange_messages(leader, rival) && !self.leader_state(rival).is_idle()
+        })
     }
 
     /// Returns `true` if `leader` can reach enough members of `configuration` to complete `phase`.
@@ -299,7 +302,7 @@ impl World {
         phase: Phase,
     ) -> QuorumTally {
         let quorum = self.context().quorum_subject_to_bugs(phase, configuration);
-        quorum.with_replies_where(|acceptor| self.can_reach(leader, acceptor))
+        quorum.with_replies_where(|acceptor| self.can_exchange_messages(leader, acceptor))
     }
 }
 

@@ -349,7 +349,7 @@ fn first_unchosen_proposal(state: &State, leaders: [LeaderId; 2]) -> Option<(Slo
     let connected_replicas = world
         .cluster()
         .replicas()
-        .filter(|&id| leaders.iter().all(|&leader| world.can_reach(id, leader)));
+        .filter(|&id| leaders.iter().all(|&leader| world.can_exchange_messages(id, leader)));
     let of_replicas = connected_replicas.map(|id| &world.replica_state(id).proposals);
     let slot_out = world.most_advanced_replica().slot_out;
     let proposals = chain(of_leaders, of_replicas).flat_map(|by_slot| by_slot.range(slot_out..));

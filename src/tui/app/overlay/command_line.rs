@@ -6,7 +6,7 @@ use super::reachability_search::goal_of_reach_question;
 use super::text_input::TextInput;
 use crate::engine::checker::ReachQuestion;
 use crate::engine::sim::{Action, ClientRequest, State};
-use crate::engine::syntax::{parse_reach, parse_typed_actions};
+use crate::engine::syntax::{parse_actions_rejecting_typos, parse_reach};
 use crate::tui::app::input::targeted_commands::leader_on;
 use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 
@@ -185,7 +185,7 @@ impl CommandLine {
                 self.state.world.check_exists(leader)?;
                 Ok(AppCommand::Preempt(leader_on(leader)?))
             }
-            _ => Ok(AppCommand::Apply(parse_typed_actions(line, &self.state.world)?)),
+            _ => Ok(AppCommand::Apply(parse_actions_rejecting_typos(line, &self.state.world)?)),
         }
     }
 }

@@ -86,7 +86,7 @@ pub(super) fn is_late_reply(world: &World, envelope: &Envelope) -> bool {
         return false;
     };
     let leader = world.leader_state(id);
-    let is_awaited = match envelope.message.phase_request() {
+    let is_awaited = match envelope.message.request_made_or_answered() {
         Some(PhaseRequest::P1a(ballot)) => leader.scouts.contains_key(&ballot),
         Some(PhaseRequest::P2a(pvalue)) => leader.commanders.contains_key(&pvalue),
         None => return false,

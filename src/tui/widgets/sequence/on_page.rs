@@ -389,7 +389,7 @@ impl<'a> LabeledDiagram<'a> {
         if has_only_late_replies(self.lifelines.history, entry) {
             return None;
         }
-        Some(match envelope.message.phase_request()? {
+        Some(match envelope.message.request_made_or_answered()? {
             PhaseRequest::P1a(ballot) => (Phase::One, ballot),
             PhaseRequest::P2a(pvalue) => (Phase::Two, pvalue.ballot),
         })
