@@ -91,7 +91,7 @@ pub(crate) trait RoleWithBugs: Role {
 }
 
 /// Implements [`RoleWithBugs`] for the roles that [`Implementation`] has a variant for.
-macro_rules! injectable {
+macro_rules! impl_role_with_bugs {
     ($($role:ident),+) => {$(
         impl RoleWithBugs for $role {
             fn interceptor(bug: Bug) -> Option<Interceptor<Self>> {
@@ -104,7 +104,7 @@ macro_rules! injectable {
     )+};
 }
 
-injectable!(Acceptor, Leader, Replica);
+impl_role_with_bugs!(Acceptor, Leader, Replica);
 
 impl RoleWithBugs for Client {
     fn interceptor(_: Bug) -> Option<Interceptor<Self>> {

@@ -6,7 +6,7 @@
 //!   [`format_action`] turns an action back into text.
 //! - [`parse_reach`] parses the question whether the acceptors can end up with given votes.
 //! - [`Scenario`] and [`Lesson`] are the two file formats. Both are loaded by [`parse_ron`]. The
-//!   `*Spec` types are the parts of a lesson's page as they are written in the file.
+//!   public `*Spec` types are the parts of a lesson's page as they are written in the file.
 //! - A [`FileError`] has a line and a column. An error that is found after parsing is a
 //!   [`FieldError`], which can be converted to a `FileError`.
 //!
