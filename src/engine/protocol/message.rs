@@ -196,6 +196,14 @@ impl Message {
         }
     }
 
+    /// Returns the pvalues in a `p1b` or an `adopted`.
+    pub(crate) const fn reported_pvalues(&self) -> Option<&SharedSet<PValue>> {
+        match self {
+            Self::P1b { accepted: pvalues, .. } | Self::Adopted { pvalues, .. } => Some(pvalues),
+            _ => None,
+        }
+    }
+
     /// Returns the request that the message makes or replies to, if it belongs to phase 1 or 2.
     pub const fn request_made_or_answered(&self) -> Option<PhaseRequest> {
         match *self {

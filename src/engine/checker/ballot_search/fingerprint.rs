@@ -27,8 +27,7 @@ use foldhash::quality::{FixedState, FoldHasher};
 
 use crate::engine::checker::query::Goal;
 use crate::engine::protocol::{
-    AcceptorId, AcceptorSet, Ballot, CommandId, CommandName, Message, PValue, ProcessId, SharedSet,
-    Slot,
+    AcceptorId, AcceptorSet, Ballot, CommandId, CommandName, PValue, ProcessId, SharedSet, Slot,
 };
 
 use super::sorted_run::{ProposalMode, SortedRun};
@@ -125,7 +124,7 @@ impl SortedRun {
                 canonical.ballot_if_live(message.ballot()),
                 message.slot().map(|slot| canonical.slot(slot)),
                 message.command().map(|command| canonical.command(command)),
-                reported_pvalues(message).map(|pvalues| canonical.pvalues(pvalues)),
+                message.reported_pvalues().map(|pvalues| canonical.pvalues(pvalues)),
             );
             match (envelope.from, envelope.to) {
                 (ProcessId::Acceptor(id), leader) | (leader, ProcessId::Acceptor(id)) => {
@@ -145,13 +144,6 @@ impl SortedRun {
         let is_exhaustive = self.pass().mode == ProposalMode::Exhaustive;
         let count = if is_exhaustive { 1 } else { set.len() };
         set.iter().rev().take(count)
-    }
-}
-
-const fn reported_pvalues(message: &Message) -> Option<&SharedSet<PValue>> {
-    match message {
-        Message::P1b { accepted: set, .. } | Message::Adopted { pvalues: set, .. } => Some(set),
-        _ => None,
     }
 }
 
@@ -181,7 +173,7 @@ impl<'a> Canonicalizer<'a> {
         let live_scouts = scouts.filter(|(ballot, _)| run.is_ballot_live(**ballot));
         let in_scouts = live_scouts.map(|(_, scout)| &scout.pvalues);
         let in_messages =
-            run.live_messages().filter_map(|(envelope, _)| reported_pvalues(&envelope.message));
+            run.live_messages().filter_map(|(envelope, _)| envelope.message.reported_pvalues());
         let sets = accepted.chain(in_scouts).chain(in_messages);
         let pvalues = sets.flat_map(|set| run.usable_pvalues(set));
         let mut ballots: Vec<Ballot> = pvalues.map(|pvalue| pvalue.ballot).collect();

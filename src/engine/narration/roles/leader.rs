@@ -21,7 +21,7 @@ use crate::engine::narration::phrases::{
 use crate::engine::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch,
     Leader, LeaderBranch, LeaderId, Message, MessageKind, OnPreempted, PValue, Phase, ProcessId,
-    ProtocolContext, QuorumTally, ScoutBranch, SharedSet, Slot,
+    ProtocolContext, QuorumTally, ScoutBranch, Slot,
 };
 use crate::engine::sim::{Action, ProcessRef, Step};
 use crate::engine::wording::comma_separated;
@@ -439,18 +439,9 @@ pub(crate) fn highest_competing_vote(step: &Step, winner: PValue) -> Option<PVal
         return None;
     };
     let scout = leader.state.scouts.get(&leader.state.ballot_num);
-    let reports = chain(scout.map(|scout| &scout.pvalues), reported_pvalues(&envelope.message));
+    let reports = chain(scout.map(|scout| &scout.pvalues), envelope.message.reported_pvalues());
     let in_slot = reports.flat_map(|pvalues| pvalues.range(PValue::range_for_slot(winner.slot)));
     in_slot.filter(|pvalue| pvalue.command != winner.command).max().copied()
-}
-
-/// Returns the pvalues in a `p1b` or an `adopted`.
-const fn reported_pvalues(message: &Message) -> Option<&SharedSet<PValue>> {
-    match message {
-        Message::P1b { accepted, .. } => Some(accepted),
-        Message::Adopted { pvalues, .. } => Some(pvalues),
-        _ => None,
-    }
 }
 
 impl LeaderStepNarrator<'_> {
@@ -553,7 +544,7 @@ impl LeaderStepNarrator<'_> {
             return candidates.iter().next();
         }
         let (sender, _) = self.step.delivered_reply()?;
-        let reports = reported_pvalues(self.delivered_message()?)?;
+        let reports = self.delivered_message()?.reported_pvalues()?;
         reports.contains(&pvalue).then_some(sender)
     }
 }
