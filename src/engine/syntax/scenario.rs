@@ -54,6 +54,10 @@ pub struct Scenario {
     /// The step that was on screen when the run was saved.
     #[serde(rename = "at", default, skip_serializing_if = "is_default")]
     pub saved_position: Option<RunPosition>,
+    /// The first step of the intervention that was undone last, if it is ahead of the saved
+    /// position. A replay bypasses it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub undone_step: Option<u32>,
     /// The settings of the virtual clock at the saved position, such as `delay=100`. An empty list
     /// turns the clock off. With `None`, timestamps in the actions decide whether the clock is on.
     #[serde(default, skip_serializing_if = "is_default")]
@@ -73,15 +77,16 @@ pub struct Scenario {
     #[serde(default, skip_serializing_if = "is_default")]
     pub branches: Vec<Branch>,
     /// Where each *intervention* begins. An intervention is something that the user did to the run,
-    /// such as a crash, and may span several steps. If the user undoes one, stepping forward does
-    /// not repeat it.
+    /// such as a crash, and may span several steps.
     #[serde(default, skip_serializing_if = "is_default")]
     pub interventions: Vec<RunPosition>,
 }
 
 /// What an automatic save adds: a summary for the list of saved runs, and state to resume from.
+///
+/// Only the program writes this, so a field that it no longer has is ignored.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, default)]
+#[serde(default)]
 pub struct Autosave {
     /// The time of the save, in seconds since the Unix epoch.
     pub time: u64,
@@ -89,9 +94,6 @@ pub struct Autosave {
     pub last_step: String,
     /// The number of steps in all branches.
     pub steps: usize,
-    /// The first step of the most recently undone intervention, in the main run.
-    #[serde(skip_serializing_if = "is_default")]
-    pub undone_step: Option<u32>,
     /// Whether [`Scenario::names`] skips a name. For example, replaying a run in a smaller cluster
     /// may drop command B, which leaves A and C. Resetting such a run discards the names.
     #[serde(rename = "skips_names", skip_serializing_if = "is_default")]
@@ -149,8 +151,8 @@ pub struct Branch {
     /// The last step shared with the parent, counted from the start of the main run.
     #[serde(rename = "after")]
     pub fork_step: u32,
-    /// A one-line name, or an empty string.
-    #[serde(default)]
+    /// Ignored. Earlier versions wrote a name for the branch.
+    #[serde(default, skip_serializing)]
     pub title: String,
     /// The actions after the fork.
     pub actions: Vec<Arc<str>>,
@@ -236,13 +238,10 @@ impl Scenario {
         })
     }
 
-    /// Removes unprintable characters from the titles, the captions and the last step's summary.
+    /// Removes unprintable characters from the title, the captions and the last step's summary.
     /// [`parse_ron`] rejects them in a file's text, but lets escapes such as `\u{1b}` through.
     fn sanitize_texts(&mut self) {
         strip_unprintable(&mut self.title);
-        for branch in &mut self.branches {
-            strip_unprintable(&mut branch.title);
-        }
         for caption in &mut self.captions {
             strip_unprintable(&mut caption.text);
         }

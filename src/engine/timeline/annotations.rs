@@ -1,20 +1,23 @@
-//! What the user adds to a run tree: branch names, captions and undo groups.
+//! What the user adds to a run tree: branches, captions and undo groups.
 //!
 //! A *caption* is a text that is attached to a step, saved with the run, and shown when the run
 //! reaches that step. An *undo group* is a series of steps that are undone and redone together,
 //! such as the four deliveries of `phase1 L0 A0 A1`. Groups are saved too.
+//!
+//! Each group is one *change*: a crash, or anything else that the user did to the run. Whoever
+//! undoes a crash wants to see the run without it, so a replay bypasses the change that was undone
+//! last, until it is redone.
 
 use indexmap::IndexSet;
 
 use super::cursor_tree::{NodeId, ROOT};
 use super::run_tree::{RunTree, UndoGroupPosition};
+use crate::engine::sim::{Action, Step};
 
 /// A branch: the part of a run after it forks from its parent branch. The *first branch* is the
 /// trunk of the tree, and has no parent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BranchInfo {
-    /// The first node after the fork. The first branch starts at the initial state.
-    pub start: NodeId,
     /// The last node.
     pub end: NodeId,
     /// Index of the parent branch in [`RunTree::branches`]; 0 for the first branch.
@@ -23,10 +26,6 @@ pub struct BranchInfo {
     pub fork_step: u32,
     /// Number of steps from the initial state to `end`.
     pub length: u32,
-    /// Number of forks between the first branch and this one.
-    pub depth: usize,
-    /// Whether the current run ends in this branch.
-    pub is_current: bool,
 }
 
 impl RunTree {
@@ -38,28 +37,15 @@ impl RunTree {
         self.split_into_branches(|node| self.first_child(node))
     }
 
-    /// Returns the name of the branch that begins at `start`.
-    pub fn branch_name(&self, start: NodeId) -> Option<&str> {
-        self.branch_names.get(&start).map(String::as_str)
-    }
-
-    /// Names the branch that begins at `start`. An empty `name` removes its name.
-    pub fn set_branch_name(&mut self, start: NodeId, name: &str) {
-        self.text_revision += 1;
-        if name.is_empty() {
-            self.branch_names.remove(&start);
-        } else {
-            self.branch_names.insert(start, name.to_owned());
-        }
-    }
-
-    /// Returns `true` if the current step, or its undo group, is the start of a named branch.
-    pub fn is_at_start_of_named_branch(&self) -> bool {
-        let start = self
-            .nodes
-            .ancestors(self.current_node_id())
-            .find(|&node| !self.continues_undo_group(node));
-        start.is_some_and(|start| start != ROOT && self.branch_name(start).is_some())
+    /// Returns the step that sets the branch that ends at `end` apart: the first change after its
+    /// last fork, or else the first step after that fork. Returns `None` if the tree has no steps.
+    pub fn distinguishing_step(&self, end: NodeId) -> Option<&Step> {
+        let is_own = |&node: &NodeId| node != ROOT && self.nodes.children(node).len() < 2;
+        let own_nodes: Vec<_> = self.nodes.ancestors(end).take_while(is_own).collect();
+        let starts_change =
+            |node: &&NodeId| self.nodes[**node].undo_position == UndoGroupPosition::First;
+        let node = own_nodes.iter().rfind(starts_change).or(own_nodes.last())?;
+        self.nodes[*node].step.as_deref()
     }
 
     /// Like [`Self::branches`], but the first branch is the path that undo and redo now follow.
@@ -73,32 +59,15 @@ impl RunTree {
         })
     }
 
-    /// Returns the name of the [branch](Self::branches) that contains `node`. Returns `None` for
-    /// the first branch, because its name is the title of the whole tree.
-    pub(super) fn name_of_branch_containing(&self, mut node: NodeId) -> Option<&str> {
-        while node != ROOT {
-            let parent = self.nodes.parent(node);
-            if self.branch_name(node).is_some() || self.first_child(parent) != Some(node) {
-                return self.branch_name(node);
-            }
-            node = parent;
-        }
-        None
-    }
-
     fn first_child(&self, node: NodeId) -> Option<NodeId> {
         self.nodes.children(node).first().copied()
     }
 
     /// Lists the branches. `successor` picks the child that continues a node's branch.
     fn split_into_branches(&self, successor: impl Fn(NodeId) -> Option<NodeId>) -> Vec<BranchInfo> {
-        let mut current_end = self.branch_end();
-        while let Some(next) = successor(current_end) {
-            current_end = next;
-        }
         let mut branches = Vec::new();
-        let mut unvisited = vec![(ROOT, 0, 0)];
-        while let Some((start, parent, depth)) = unvisited.pop() {
+        let mut unvisited = vec![(ROOT, 0)];
+        while let Some((start, parent)) = unvisited.pop() {
             let mut forks = Vec::new();
             let mut end = start;
             loop {
@@ -109,15 +78,12 @@ impl RunTree {
                 end = next;
             }
             let index = branches.len();
-            unvisited.extend(forks.into_iter().rev().map(|fork| (fork, index, depth + 1)));
+            unvisited.extend(forks.into_iter().rev().map(|fork| (fork, index)));
             branches.push(BranchInfo {
-                start,
                 end,
                 parent,
                 fork_step: self.step_number_of(self.nodes.parent(start)),
                 length: self.step_number_of(end),
-                depth,
-                is_current: end == current_end,
             });
         }
         branches
@@ -141,7 +107,7 @@ impl RunTree {
         if text == self.caption_at_node(node).unwrap_or_default() {
             return;
         }
-        self.text_revision += 1;
+        self.edit_count += 1;
         if text.is_empty() {
             self.captions.shift_remove(&node);
         } else {
@@ -173,12 +139,31 @@ impl RunTree {
         }
     }
 
+    /// If the current state is inside a group, makes the rest of it a group of its own. Undo and
+    /// redo then both stop here.
+    pub fn split_undo_group(&mut self) {
+        for child in self.nodes.children(self.current_node_id()).to_vec() {
+            if self.continues_undo_group(child) {
+                self.nodes[child].undo_position = UndoGroupPosition::First;
+            }
+        }
+    }
+
     /// Moves back over the current step or group. Returns `false` in the initial state.
     pub fn undo(&mut self) -> bool {
+        let last = self.current_node_id();
         while self.continues_undo_group(self.current_node_id()) {
             self.back();
         }
-        self.back()
+        let first = self.current_node_id();
+        // One delivery only picks the order of messages, whether it was typed or taken by a key.
+        let is_one_delivery =
+            first == last && matches!(self.last_action(), Some(Action::Deliver(_)));
+        let has_moved = self.back();
+        if self.is_in_undo_group(first) && !is_one_delivery {
+            self.undone_change = Some(first);
+        }
+        has_moved
     }
 
     /// Moves forward over the next step or group. Returns `false` at the end of the branch.
@@ -212,12 +197,55 @@ impl RunTree {
         }
     }
 
-    /// Returns the node after `step` steps of the current branch, if the branch is that long.
-    pub fn node_at_step(&self, step: u32) -> Option<NodeId> {
-        self.nodes.current_branch().get(step as usize).copied()
-    }
-
     pub(super) fn continues_undo_group(&self, node: NodeId) -> bool {
         self.nodes[node].undo_position == UndoGroupPosition::Continuation
+    }
+}
+
+// Replaying recorded steps.
+impl RunTree {
+    /// Returns the recorded step that a replay takes next. That is the step ahead or, in place of
+    /// an undone change, the newest alternative that is no change.
+    ///
+    /// Returns `None` if there is no such step, or if the timing has been changed here.
+    pub fn node_to_replay(&self) -> Option<NodeId> {
+        let next = self.redo_node()?;
+        if Some(next) != self.undone_change {
+            return Some(next).filter(|&next| self.has_current_timing(next));
+        }
+        self.children_of_current_node()
+            .filter(|&node| !self.is_in_undo_group(node) && self.has_current_timing(node))
+            .last()
+    }
+
+    /// Takes the step that a replay or a redo would begin with, if its action is `action`. The step
+    /// keeps its recorded time. Returns `false` if there is no such step.
+    pub fn replay_if_ahead(&mut self, action: &Action) -> bool {
+        let mut candidates = self.node_to_replay().into_iter().chain(self.redo_node());
+        let Some(node) = candidates.find(|&node| {
+            self.action_at_node(node) == Some(action) && self.has_current_timing(node)
+        }) else {
+            return false;
+        };
+        let was_undone = self.undone_change == Some(node);
+        self.jump(node);
+        if was_undone {
+            // A change may begin with the step that would have come anyway, such as an election.
+            // The rest of the change stays undone.
+            self.undone_change = self.redo_node().filter(|&next| self.continues_undo_group(next));
+        }
+        true
+    }
+
+    /// Returns a copy whose current branch has only the steps that a replay would take.
+    #[must_use]
+    pub fn with_only_replayed_steps_ahead(&self) -> Self {
+        let mut run = self.clone();
+        while let Some(next) = run.node_to_replay() {
+            run.jump(next);
+        }
+        run.clear_redo();
+        run.jump(self.current_node_id());
+        run
     }
 }

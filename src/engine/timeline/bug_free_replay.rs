@@ -41,7 +41,6 @@ impl BugFreeReplayPlan {
         {
             run.apply(Action::SetOption(change)).ok()?;
         }
-        run.clear_redo();
         // Correct Paxos never loses stable storage, so a disk wipe becomes a plain restart.
         let mut actions = vec![incorrect_step.action.with_wipe_as_restart()];
         if let Action::Crash(machine) = incorrect_step.action {

@@ -97,6 +97,10 @@ impl<T: Clone> Tree<T> {
         self.branch.get(self.depth(node) as usize) == Some(&node)
     }
 
+    pub(super) fn is_ahead_of_cursor(&self, node: NodeId) -> bool {
+        self.is_on_current_branch(node) && self.depth(node) > self.depth(self.cursor)
+    }
+
     /// Returns `node` and its ancestors, ending with the root.
     pub(super) fn ancestors(&self, node: NodeId) -> impl Iterator<Item = NodeId> {
         iter::successors(Some(node), |&id| (id != ROOT).then(|| self.parent(id)))
@@ -116,17 +120,17 @@ impl<T: Clone> Tree<T> {
     }
 
     /// Returns the id that the next new node will get.
-    pub(super) fn next_id(&self) -> NodeId {
+    fn next_id(&self) -> NodeId {
         NodeId(self.entries.len())
     }
 
-    /// Adds a child at the cursor, and moves the cursor to it.
-    pub(super) fn push_child_and_descend(&mut self, value: T) {
+    /// Adds a child at the cursor, and returns it.
+    pub(super) fn push_child(&mut self, value: T) -> NodeId {
         let (parent, child) = (self.cursor, self.next_id());
         let depth = self.depth(parent) + 1;
         self.entries.push_back(Entry::leaf(value, parent, depth));
         self.entries[parent.0].children.push(child);
-        self.jump(child);
+        child
     }
 
     /// Moves the cursor to `target`, switching branches if necessary. Ignores an unknown id.

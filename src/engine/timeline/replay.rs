@@ -21,8 +21,7 @@ use std::ops::ControlFlow;
 
 use itertools::{Itertools, iproduct};
 
-use super::plan::Plan;
-use super::run_tree::RunTree;
+use super::run_tree::{RunTree, UndoGroupPosition};
 use super::templates::Templates;
 use crate::engine::protocol::{
     AcceptorId, Ballot, Cluster, CommandName, Message, MessageKind, PhaseRequest, ProcessId,
@@ -30,20 +29,19 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, Envelope, Setup, SetupError, Step, World};
 
-/// A run that has been replayed up to its current step, with a plan for the remaining steps.
+/// A run that has been replayed in another setup.
 #[derive(Clone)]
 pub struct Replay {
-    /// The new run, at the step that corresponds to the current one of the original.
+    /// The new run, at the step that corresponds to the current one of the original. Its steps
+    /// ahead are the replies that `missing_quorum` lacks, and then those ahead in the original.
     pub run: RunTree,
-    /// The steps still to take: first the replies that `missing_quorum` lacks, and then any steps
-    /// that follow the original's current step.
-    pub plan: Plan,
     /// For each step of the original, the number of steps that precede it in the replay. This
-    /// includes skipped steps and those in `plan`. The list ends where the replay stopped.
+    /// includes skipped steps and those ahead. The list ends where the replay stopped.
     pub length_before_each_step: Vec<u32>,
     /// The processes that no longer exist, and whose steps were therefore left out.
     pub removed_processes: BTreeSet<ProcessId>,
-    /// A quorum that a leader is still waiting for at the end of `run`, in one of two cases:
+    /// A quorum that a leader is still waiting for in the current state of `run`, in one of two
+    /// cases:
     ///
     /// - The original reached this quorum, but the replay has not.
     /// - The last step delivers a reply, the leader is still waiting in both runs, and the runs
@@ -116,20 +114,21 @@ impl Replay {
             .enumerate()
             .filter_map(|(index, step)| Some((MessageKey::delivered_by(step)?, index)));
         let mut replayer = Replayer {
+            original,
             replay: Self {
                 run: RunTree::new(setup.clone())?,
-                plan: Plan::default(),
                 length_before_each_step: Vec::new(),
                 removed_processes: BTreeSet::new(),
                 missing_quorum: None,
             },
             templates: Templates::new(original.setup().cluster, setup.cluster, &steps),
             imitates_drops,
+            length_before_undo_group: 0,
             postponed_replies: Vec::new(),
             last_delivery_index: deliveries.collect(),
         };
         if past.iter().try_for_each(|step| replayer.replay_step(step)).is_continue() {
-            replayer.plan_ahead(future);
+            replayer.replay_steps_ahead(future);
             if let Some(last) = past.last() {
                 replayer.record_resized_quorum(last);
             }
@@ -158,12 +157,14 @@ fn preserved_command_names(original: &RunTree, cluster: Cluster) -> Vec<CommandN
 }
 
 /// A [`Replay`] in progress.
-#[derive(Clone)]
-struct Replayer {
+struct Replayer<'a> {
+    original: &'a RunTree,
     replay: Replay,
     templates: Templates,
     /// Whether an added process loses a message if its template does.
     imitates_drops: bool,
+    /// The number of steps that precede the latest undo group in the replay.
+    length_before_undo_group: u32,
     /// Replies from added acceptors that were held back so that the original's reply could complete
     /// the quorum. They are delivered before the next step.
     postponed_replies: Vec<Action>,
@@ -171,7 +172,7 @@ struct Replayer {
     last_delivery_index: BTreeMap<MessageKey, usize>,
 }
 
-impl Replayer {
+impl Replayer<'_> {
     /// Replays `step` of the original, after the added steps that it needs. Returns `Break` if the
     /// replay can't go on.
     fn replay_step(&mut self, step: &Step) -> ControlFlow<()> {
@@ -184,6 +185,7 @@ impl Replayer {
         self.repeat_for_imitators(step);
         self.repeat_original_action(step)?;
         self.replay.length_before_each_step.push(length_before);
+        self.copy_undo_group(length_before);
         let Some(key) = MessageKey::delivered_by(step) else {
             return ControlFlow::Continue(());
         };
@@ -194,14 +196,26 @@ impl Replayer {
         ControlFlow::Continue(())
     }
 
-    /// Replays the `future` steps of the original on a copy, and stores them in [`Replay::plan`].
-    fn plan_ahead(&mut self, future: &[&Step]) {
-        let mut ahead = self.clone();
-        _ = future.iter().try_for_each(|step| ahead.replay_step(step));
-        _ = ahead.complete_quorum();
-        let position = self.replay.run.step_number() as usize;
-        self.replay.plan = Plan::queued(ahead.replay.run.actions().split_off(position));
-        self.replay.length_before_each_step = ahead.replay.length_before_each_step;
+    /// Puts the steps after the first `length_before` in an undo group, if the original's step that
+    /// they replay is in one.
+    fn copy_undo_group(&mut self, length_before: u32) {
+        let node = self.original.nodes.current_branch()[self.replay.length_before_each_step.len()];
+        match self.original.nodes[node].undo_position {
+            UndoGroupPosition::Ungrouped => return,
+            UndoGroupPosition::First => self.length_before_undo_group = length_before,
+            UndoGroupPosition::Continuation => {}
+        }
+        self.replay.run.group_steps_since(self.length_before_undo_group);
+    }
+
+    /// Replays the `future` steps of the original, and goes back to before them.
+    fn replay_steps_ahead(&mut self, future: &[&Step]) {
+        let (position, missing_quorum) =
+            (self.replay.run.current_node_id(), self.replay.missing_quorum);
+        _ = future.iter().try_for_each(|step| self.replay_step(step));
+        _ = self.complete_quorum();
+        self.replay.run.jump(position);
+        self.replay.missing_quorum = missing_quorum;
     }
 
     /// Sets `missing_quorum` if `last` delivers a reply, the leader is still waiting in both runs,

@@ -3,7 +3,6 @@
 //! A *node* here is a state in the tree, not a machine. In *timed mode*, each step also has a time
 //! on a virtual [`Clock`].
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -65,12 +64,21 @@ pub struct RunTree {
     event_count: usize,
     /// Number of messages in flight, summed over all steps.
     in_flight_sum: usize,
-    /// Keyed by the first node of the branch.
-    pub(super) branch_names: BTreeMap<NodeId, String>,
     /// The texts that are attached to steps, in the order in which they were first written.
     pub(super) captions: IndexMap<NodeId, String, FxBuildHasher>,
-    /// Counts the changes to the branch names and the captions.
-    pub(super) text_revision: u64,
+    /// The first step of the change that was undone last, as long as it is ahead.
+    pub(super) undone_change: Option<NodeId>,
+    /// The timing that was set last, until a step uses it.
+    pub(super) unused_timing: Option<UnusedTiming>,
+    /// Counts the changes to the captions and to `unused_timing`.
+    pub(super) edit_count: u64,
+}
+
+/// The clock for a new step from `node`, or `None` if that step is untimed.
+#[derive(Clone, Debug)]
+pub(super) struct UnusedTiming {
+    node: NodeId,
+    clock: Option<Arc<Clock>>,
 }
 
 impl RunTree {
@@ -87,16 +95,18 @@ impl RunTree {
             start,
             event_count: 0,
             in_flight_sum: 0,
-            branch_names: BTreeMap::new(),
             captions: IndexMap::default(),
-            text_revision: 0,
+            undone_change: None,
+            unused_timing: None,
+            edit_count: 0,
         })
     }
 
     /// Applies `action` to the current state and moves to the result.
     ///
-    /// If the same action was applied here before, its step is reused. Otherwise the new step
-    /// starts a branch, and any steps that were ahead remain in the tree.
+    /// If that is the step ahead, the steps after it stay ahead. Otherwise the current branch ends
+    /// with this step, and those that were ahead remain in the tree. A step that was taken here
+    /// before is reused.
     ///
     /// # Errors
     ///
@@ -140,7 +150,7 @@ impl RunTree {
 
     /// Returns a number that grows with every change to the tree, or to the position in it.
     pub fn revision(&self) -> u64 {
-        self.nodes.revision() + self.text_revision
+        self.nodes.revision() + self.edit_count
     }
 
     /// Returns the number of steps in all branches.
@@ -163,17 +173,20 @@ impl RunTree {
 
     /// Moves to the child that `action` leads to at `time`, and returns `false` if there is none.
     fn move_to_existing_child(&mut self, time: Duration, action: &Action) -> bool {
-        let timing = self.clock().map(|clock| (clock.effective_step_time(time), clock.settings()));
-        let is_same = |child: &NodeId| {
-            let child = &self.nodes[*child];
-            let clock = child.clock_after_step.as_deref();
-            child.action() == Some(action)
-                && clock.map(|clock| (clock.now(), clock.settings())) == timing
+        let time = self.clock().map(|clock| clock.effective_step_time(time));
+        let is_same = |&child: &NodeId| {
+            self.action_at_node(child) == Some(action)
+                && self.has_current_timing(child)
+                && self.time_at_node(child) == time
         };
         let Some(child) = self.children_of_current_node().find(is_same) else {
             return false;
         };
+        let is_ahead = self.redo_node() == Some(child);
         self.jump(child);
+        if !is_ahead {
+            self.nodes.clear_redo();
+        }
         true
     }
 
@@ -181,8 +194,10 @@ impl RunTree {
         let number = self.step_number() + 1;
         self.event_count += step.events.len();
         self.in_flight_sum += step.after.world.network().messages_with_copy_counts().len();
-        let child = self.nodes.current().new_child(number, time, step);
-        self.nodes.push_child_and_descend(child);
+        let child =
+            self.nodes.current().new_child(number, time, step, self.shared_clock().cloned());
+        let child = self.nodes.push_child(child);
+        self.jump(child);
         if number.is_multiple_of(COSTS_CHECKPOINT_INTERVAL) {
             self.nodes.current_mut().costs_checkpoint = Some(Arc::new(self.costs()));
         }
@@ -323,7 +338,7 @@ impl RunTree {
     }
 
     /// Returns the last node of the current branch.
-    pub(crate) fn branch_end(&self) -> NodeId {
+    pub fn branch_end(&self) -> NodeId {
         self.nodes.current_branch().last().copied().unwrap_or(ROOT)
     }
 
@@ -334,13 +349,17 @@ impl RunTree {
 
     /// Returns step `number` of the current branch. The first step is number 1.
     pub fn step_at(&self, number: u32) -> Option<&Step> {
-        let node = self.nodes.current_branch().get(number as usize)?;
-        self.nodes[*node].step.as_deref()
+        self.nodes[self.node_at_step(number)?].step.as_deref()
+    }
+
+    /// Returns the node after `step` steps of the current branch, if the branch is that long.
+    pub fn node_at_step(&self, step: u32) -> Option<NodeId> {
+        self.nodes.current_branch().get(step as usize).copied()
     }
 
     /// Returns the virtual time of step `number` of the current branch, or `None` if it is untimed.
     pub fn time_of_step(&self, number: u32) -> Option<Duration> {
-        self.time_at_node(*self.nodes.current_branch().get(number as usize)?)
+        self.time_at_node(self.node_at_step(number)?)
     }
 
     /// Returns the action that leads to `node`, or `None` for the initial state.
@@ -349,7 +368,7 @@ impl RunTree {
     }
 
     /// Returns the virtual time of the step that leads to `node`, or `None` if it is untimed. Time
-    /// starts at zero whenever timed mode is turned on.
+    /// starts at zero after an untimed step.
     pub fn time_at_node(&self, node: NodeId) -> Option<Duration> {
         Some(self.nodes[node].clock_after_step.as_ref()?.now())
     }
@@ -400,19 +419,26 @@ impl RunTree {
 
     /// Moves to the state after step `number` of the current branch, clamped to the branch's end.
     pub fn jump_to_step(&mut self, number: u32) {
-        let node = self.nodes.current_branch().get(number as usize).copied();
-        self.jump(node.unwrap_or_else(|| self.branch_end()));
+        self.jump(self.node_at_step(number).unwrap_or_else(|| self.branch_end()));
     }
 
     /// Moves to `target`, switching the current branch if necessary. Ignores an unknown id.
     pub fn jump(&mut self, target: NodeId) {
         self.nodes.jump(target);
+        let (current, end) = (self.current_node_id(), self.branch_end());
+        // An undone change that is no longer ahead has been redone, or left for another branch.
+        self.undone_change.take_if(|&mut node| !self.nodes.is_ahead_of_cursor(node));
+        // Steps ahead keep their own timing, so only the end of the branch can wait for a step.
+        self.unused_timing.take_if(|timing| timing.node != current && timing.node != end);
     }
 
     /// Ends the current branch at the current state, so that [`Self::forward`] does nothing. The
     /// steps that were ahead remain in the tree.
     pub fn clear_redo(&mut self) {
+        let clock = self.shared_clock().cloned();
         self.nodes.clear_redo();
+        self.undone_change = None;
+        self.unused_timing = Some(UnusedTiming { node: self.current_node_id(), clock });
     }
 
     fn state_at_node(&self, node: NodeId) -> &State {
@@ -445,10 +471,10 @@ pub(super) struct Node {
     marks: imbl::Vector<TimelineMark>,
     /// The costs since the root. Only some nodes store them, to save memory.
     costs_checkpoint: Option<Arc<RunCosts>>,
+    /// The parent's `clock_after_step`, unless the timing was changed before this step.
+    clock_before_step: Option<Arc<Clock>>,
     /// `None` if the step is untimed.
     pub(super) clock_after_step: Option<Arc<Clock>>,
-    /// Equal to `clock_after_step`, unless the timing was changed at this node.
-    pub(super) clock_for_new_steps: Option<Arc<Clock>>,
     pub(super) message_queue: MessageQueue,
 }
 
@@ -460,16 +486,22 @@ impl Node {
             undo_position: UndoGroupPosition::Ungrouped,
             marks: imbl::Vector::new(),
             costs_checkpoint: None,
+            clock_before_step: None,
             clock_after_step: None,
-            clock_for_new_steps: None,
             message_queue: MessageQueue::new(world),
         }
     }
 
     /// Creates the child for `step`, which happens at `time` and is step `number` of its run.
-    fn new_child(&self, number: u32, time: Duration, step: Arc<Step>) -> Self {
+    fn new_child(
+        &self,
+        number: u32,
+        time: Duration,
+        step: Arc<Step>,
+        clock_before_step: Option<Arc<Clock>>,
+    ) -> Self {
         let mut line = format_action(&step.action, &step.before.world);
-        let mut clock = self.clock_for_new_steps.clone();
+        let mut clock = clock_before_step.clone();
         if let Some(clock) = clock.as_mut().map(Arc::make_mut) {
             clock.observe(time, &step.action, &step.events, &step.after.world);
             line = self.timed_line_of_child(clock, line).to_string();
@@ -481,7 +513,7 @@ impl Node {
             undo_position: UndoGroupPosition::Ungrouped,
             marks,
             costs_checkpoint: None,
-            clock_for_new_steps: clock.clone(),
+            clock_before_step,
             message_queue: self.message_queue.after_step(number, &step),
             clock_after_step: clock,
             step: Some(step),
@@ -506,7 +538,8 @@ impl Node {
 // Timed mode in a run tree. Each node keeps its own clock, so going back restores it.
 impl RunTree {
     /// Enables timed mode or changes its settings, or disables it if `settings` is `None`. This
-    /// affects new steps from the current state; recorded steps keep their timing.
+    /// affects new steps from the current state. Recorded steps keep their timing, so if any are
+    /// ahead, moving away without a new step gives up the change.
     ///
     /// See [`Clock::new`] and [`Clock::with_settings`] for the effects.
     ///
@@ -527,7 +560,8 @@ impl RunTree {
                 Some(Arc::new(clock.with_settings(settings, self.world())?))
             }
         };
-        self.nodes.current_mut().clock_for_new_steps = clock;
+        self.unused_timing = Some(UnusedTiming { node: self.current_node_id(), clock });
+        self.edit_count += 1;
         Ok(())
     }
 
@@ -535,8 +569,8 @@ impl RunTree {
     /// example, a crash at 90 ms does so if a delivery was still due at 50 ms.
     pub fn first_step_that_skips_time(&self) -> Option<u32> {
         let late_node = self.path_after_step(0).into_iter().find(|&id| {
-            let (node, parent) = (&self.nodes[id], &self.nodes[self.nodes.parent(id)]);
-            let (Some(step), Some(clock)) = (&node.step, &parent.clock_for_new_steps) else {
+            let node = &self.nodes[id];
+            let (Some(step), Some(clock)) = (&node.step, &node.clock_before_step) else {
                 return false;
             };
             let due = clock.next_action(&step.before.world);
@@ -547,6 +581,21 @@ impl RunTree {
 
     /// Returns the clock of the current state, or `None` in untimed mode.
     pub fn clock(&self) -> Option<&Clock> {
-        self.nodes.current().clock_for_new_steps.as_deref()
+        self.shared_clock().map(Arc::as_ref)
+    }
+
+    fn shared_clock(&self) -> Option<&Arc<Clock>> {
+        match (&self.unused_timing, self.redo_node()) {
+            (Some(timing), _) if timing.node == self.current_node_id() => timing.clock.as_ref(),
+            (_, Some(next)) => self.nodes[next].clock_before_step.as_ref(),
+            (_, None) => self.nodes.current().clock_after_step.as_ref(),
+        }
+    }
+
+    /// Returns `true` if the step that leads to `node` was taken with the settings of the current
+    /// clock, or if both are untimed.
+    pub(super) fn has_current_timing(&self, node: NodeId) -> bool {
+        let clock = self.nodes[node].clock_before_step.as_deref();
+        clock.map(Clock::settings) == self.clock().map(Clock::settings)
     }
 }

@@ -39,7 +39,6 @@ pub fn run_from_scenario_until_error(
 ) -> Result<(RunTree, Option<FieldError>), FieldError> {
     let root_path = FieldPath::ROOT;
     let mut run = RunTree::new(scenario.setup()?).map_err(|error| root_path.error(error))?;
-    run.set_branch_name(run.current_node_id(), &scenario.title);
     let replayed = replay_saved_lines(&mut run, &root_path, &scenario.actions);
     match replayed.and_then(|()| run.play_timetable(&root_path, &scenario.timetable)) {
         Ok(()) => {}
@@ -51,12 +50,8 @@ pub fn run_from_scenario_until_error(
         let path = root_path.join_field("branches").join_index(index);
         let fork = RunPosition { run: branch.parent_run, step: branch.fork_step };
         run.jump(find_node_at_saved_position(&run, &path, &branch_ends, fork)?);
-        let first_new_node = run.nodes.next_id();
         if let Err(error) = replay_saved_lines(&mut run, &path, &branch.actions) {
             return Ok((run, Some(error)));
-        }
-        if run.nodes.next_id() > first_new_node {
-            run.set_branch_name(first_new_node, &branch.title);
         }
         branch_ends.push(run.current_node_id());
     }
@@ -81,8 +76,10 @@ pub fn run_from_scenario_until_error(
     )?;
     // Visit the end of the saved branch first, so that redo follows that branch and stops there.
     run.jump(branch_ends[saved_position.run]);
-    run.clear_redo();
+    run.nodes.clear_redo();
     run.jump(current);
+    let undone_change = scenario.undone_step.and_then(|step| run.node_at_step(step));
+    run.undone_change = undone_change.filter(|&node| run.nodes.is_ahead_of_cursor(node));
     if let Some(settings) = &scenario.timing {
         restore_timing(&mut run, &root_path.join_field("timing"), settings)?;
     }
@@ -108,8 +105,8 @@ pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
     let side_branches = branches[1..].iter().map(|branch| Branch {
         parent_run: branch.parent,
         fork_step: branch.fork_step,
-        title: run.name_of_branch_containing(branch.start).unwrap_or_default().to_owned(),
         actions: branch_action_lines(run, branch),
+        ..Branch::default()
     });
     let settings = run.clock().into_iter().flat_map(|clock| clock.settings().all());
     let workload =
@@ -127,6 +124,7 @@ pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
         captions: saved_captions(run, &branches),
         interventions: saved_interventions(run, &branches),
         saved_position: Some(RunPosition { run: 0, step: run.step_number() }),
+        undone_step: run.undone_change.map(|node| run.step_number_of(node)),
         timing: Some(settings.map(|setting| setting.to_string()).collect()),
         autosave: None,
     }
@@ -231,31 +229,27 @@ impl RunTree {
 
     fn apply_timed_line(&mut self, line: &TimedLine) -> Result<(), ActionError> {
         let action = parse_action(&line.actions, self.world())?;
-        let node = self.nodes.current();
-        let old_clock = node.clock_for_new_steps.clone();
-        let inherited_settings =
-            node.clock_after_step.as_ref().map(|clock| clock.settings().clone());
-        let settings = inherited_settings.unwrap_or_default().with(&line.settings);
-        self.set_timing(Some(settings)).map_err(ActionError::new)?;
-        if let Err(error) = self.apply_at_time(line.time, action) {
-            self.nodes.current_mut().clock_for_new_steps = old_clock;
-            return Err(ActionError::new(error));
-        }
-        Ok(())
+        let clock = self.nodes.current().clock_after_step.as_ref();
+        let inherited_settings = clock.map(|clock| clock.settings().clone()).unwrap_or_default();
+        self.with_timing(Some(inherited_settings.with(&line.settings)), |run| {
+            run.apply_at_time(line.time, action).map_err(ActionError::new)
+        })
     }
 
     /// Like [`Self::apply_line`], but a line without a timestamp turns timed mode off.
     fn replay_saved_line(&mut self, line: &str) -> Result<(), ActionError> {
-        let parent = self.current_node_id();
-        let is_fork = self.children_of_current_node().next().is_some();
-        let old_clock = self.nodes[parent].clock_for_new_steps.take();
-        let result = self.apply_line(line);
-        // Where branches fork, the branch that was loaded first decides whether new steps are
-        // timed. That branch was the current one when the file was saved.
-        if is_fork || result.is_err() {
-            self.nodes[parent].clock_for_new_steps = old_clock;
-        }
-        result
+        self.with_timing(None, |run| run.apply_line(line))
+    }
+
+    /// Sets the timing and calls `take_steps`. If that fails, the earlier timing is back.
+    fn with_timing(
+        &mut self,
+        settings: Option<TimingSettings>,
+        take_steps: impl FnOnce(&mut Self) -> Result<(), ActionError>,
+    ) -> Result<(), ActionError> {
+        let earlier_timing = self.unused_timing.clone();
+        self.set_timing(settings).map_err(ActionError::new)?;
+        take_steps(self).inspect_err(|_| self.unused_timing = earlier_timing)
     }
 
     /// Returns the steps after step number `step`, as lines for [`Self::apply_line`].

@@ -12,6 +12,7 @@ use crate::lesson::LessonFrame;
 
 /// A state of a run, and what the user is doing with it.
 #[derive(Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct SceneInput<'a> {
     /// The run, positioned at the state to show.
     pub run: &'a RunTree,
@@ -25,6 +26,8 @@ pub struct SceneInput<'a> {
     pub is_playing: bool,
     /// The action that Space applies.
     pub next_action: Option<&'a Action>,
+    /// Whether the user has just taken a step in place of the steps that were ahead.
+    pub has_started_branch: bool,
     /// Whether the user has turned on previews of what `next_action` will lead to.
     pub shows_outcome: bool,
     /// What the user is picking, with the arrow keys or in a prompt.
@@ -75,6 +78,7 @@ impl<'a> SceneInput<'a> {
             now: run.clock().map(Clock::now),
             is_playing: false,
             next_action: None,
+            has_started_branch: false,
             shows_outcome: false,
             selection: None,
             is_choosing_messages: false,

@@ -132,7 +132,7 @@ pub(super) fn interactive_status_lines(
     {
         lines.push(StatusLine::new(Note, note));
     }
-    if run.is_at_start_of_named_branch() {
+    if input.has_started_branch {
         lines.push(StatusLine::new(Note, NEW_BRANCH_NOTE));
     }
     lines

@@ -1,6 +1,6 @@
 //! Parsing and writing scenario files.
 
-use paxoscope::engine::syntax::{Branch, FieldPath, Scenario};
+use paxoscope::engine::syntax::{Caption, FieldPath, Scenario};
 
 #[test]
 fn scenarios_round_trip() {
@@ -69,9 +69,8 @@ fn titles_in_any_writing_system_round_trip() {
         "//",
         "",
     ] {
-        let branch = Branch { title: name.to_owned(), ..Branch::default() };
-        let run =
-            Scenario { title: name.to_owned(), branches: vec![branch], ..Scenario::default() };
+        let captions = vec![Caption { run: 0, step: 0, text: name.to_owned() }];
+        let run = Scenario { title: name.to_owned(), captions, ..Scenario::default() };
         assert_eq!(Scenario::parse("run", &run.to_ron()).unwrap(), run);
     }
 }
@@ -80,13 +79,13 @@ fn titles_in_any_writing_system_round_trip() {
 fn unprintable_characters_are_removed_from_names() {
     let title: String = (0..0x1_0000).filter_map(char::from_u32).collect();
     let run = Scenario {
-        branches: vec![Branch { title: "so\u{ad}ft\ttab\u{1b}".to_owned(), ..Branch::default() }],
+        captions: vec![Caption { run: 0, step: 0, text: "so\u{ad}ft\ttab\u{1b}".to_owned() }],
         title,
         ..Scenario::default()
     };
     let read = Scenario::parse("run", &run.to_ron()).unwrap();
     assert_eq!(
-        (read.branches[0].title.as_str(), read.title.contains(['\u{1b}', '\u{202e}'])),
+        (read.captions[0].text.as_str(), read.title.contains(['\u{1b}', '\u{202e}'])),
         ("soft tab", false)
     );
     assert_eq!(read.to_ron(), run.to_ron());

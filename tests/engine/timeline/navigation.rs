@@ -59,20 +59,12 @@ fn branches_are_listed_depth_first() {
     apply_all(&mut run, "restart L1");
     run.jump_to_step(0);
     apply_all(&mut run, "elect L1");
-    let branches = run.branches();
-    let shapes: Vec<_> = branches
+    let shapes: Vec<_> = run
+        .branches()
         .iter()
-        .map(|branch| {
-            (branch.parent, branch.fork_step, branch.length, branch.depth, branch.is_current)
-        })
+        .map(|branch| (branch.parent, branch.fork_step, branch.length))
         .collect();
-    let expected =
-        [(0, 0, 2, 0, false), (0, 0, 1, 1, true), (0, 1, 3, 1, false), (2, 2, 3, 2, false)];
-    assert_eq!(shapes, expected);
-    run.set_branch_name(branches[2].start, "without L1");
-    assert_eq!(run.branch_name(branches[2].start), Some("without L1"));
-    run.set_branch_name(branches[2].start, "");
-    assert_eq!(run.branch_name(branches[2].start), None);
+    assert_eq!(shapes, [(0, 0, 2), (0, 0, 1), (0, 1, 3), (2, 2, 3)]);
 }
 
 #[test]

@@ -46,7 +46,7 @@ fn tree_operation() -> impl Strategy<Value = TreeOperation> {
     ]
 }
 
-/// Builds a tree from `operations`, and names every other branch.
+/// Builds a tree from `operations`.
 fn build_tree(seed: u64, operations: Vec<TreeOperation>) -> RunTree {
     let mut run = run_after("");
     let mut schedule = schedule_with_faults(seed);
@@ -58,13 +58,11 @@ fn build_tree(seed: u64, operations: Vec<TreeOperation>) -> RunTree {
                 run.jump_to_step(run.step_number().saturating_sub(steps));
             }
             TreeOperation::JumpToBranch(index) => {
-                let start = index.get(&run.branches()).start;
-                run.jump(start);
+                let branch = *index.get(&run.branches());
+                run.jump(branch.end);
+                run.jump_to_step(branch.fork_step + 1);
             }
         }
-    }
-    for branch in run.branches().iter().skip(1).step_by(2) {
-        run.set_branch_name(branch.start, &format!("fork at {}", branch.fork_step));
     }
     run
 }
@@ -94,15 +92,13 @@ fn current_branch_is_saved_as_the_main_line() {
     let mut run = run_after("elect L0");
     run.jump_to_step(0);
     apply_all(&mut run, "crash A0");
-    run.set_branch_name(run.current_node_id(), "A0 is down");
     apply_all(&mut run, "crash A1");
     run.back();
     apply_all(&mut run, "elect L1");
     let saved = save(&run);
     let main_line: Vec<&str> = saved.actions.iter().map(AsRef::as_ref).collect();
     assert_eq!(main_line, ["crash A0", "elect L1"]);
-    let titles: Vec<_> = saved.branches.iter().map(|branch| &branch.title).collect();
-    assert_eq!(titles, ["", "A0 is down"]);
+    assert_eq!(saved.branches.len(), 2);
 }
 
 #[test]
@@ -123,6 +119,15 @@ fn scenario_without_a_saved_position_opens_at_its_start() {
     );
     assert_eq!((run.step_number(), run.steps_ahead()), (0, 2));
     assert_eq!(run.branches().len(), 2);
+}
+
+#[test]
+fn fields_that_earlier_versions_wrote_are_ignored() {
+    let run = load(
+        r#"(format: 2, autosave: (time: 1, undone_step: 2), actions: ["elect L0", "crash A0"],
+            branches: [(run: 0, after: 1, title: "L0 crashes", actions: ["crash L0"])])"#,
+    );
+    assert_eq!(all_runs(run).len(), 2);
 }
 
 #[test]

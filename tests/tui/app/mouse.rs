@@ -54,7 +54,7 @@ fn click_on_a_list_entry_picks_it() {
     let mut tui = sandbox();
     tui.resize(100, 30);
     tui.repeat("space", 14).press("z");
-    tui.press("j").click_on("First branch");
+    tui.press("j").click_on("14 steps");
     assert_eq!(tui.step_number(), 14);
 }
 

@@ -76,8 +76,9 @@ fn home_end_and_jump_move_along_the_branch() {
 fn new_branch_keeps_the_old_one() {
     let mut tui = sandbox();
     let first_branch = tui.repeat("space", 3).text();
-    tui.press("left left c A 0").shows("A0 crashes");
-    assert_eq!(tui.press("j").pick("First branch").text(), first_branch);
+    tui.press("left left c A 0").shows("A0 crashes").shows("This starts a new branch.");
+    tui.press("left right").does_not_show("This starts a new branch.");
+    assert_eq!(tui.press("j").pick("A0 adopts").text(), first_branch);
 }
 
 #[test]
@@ -86,7 +87,7 @@ fn reset_starts_over_and_keeps_the_old_run() {
     tui.press("z space");
     assert!(tui.is_up("A0"));
     assert_eq!(tui.run_tree().length_including_steps_ahead(), 1);
-    tui.press("j").pick("First branch").shows("A1 crashes");
+    tui.press("j").pick("A0 crashes").shows("A1 crashes");
 }
 
 #[test]
@@ -109,6 +110,45 @@ fn reset_keeps_the_options_and_bugs() {
             assert_eq!(tui.run_tree().length_including_steps_ahead(), 1);
         }
     }
+}
+
+#[test]
+fn reset_after_going_back_keeps_the_later_settings_unless_they_were_undone() {
+    for (keys, has_bug, is_timed) in [
+        ("! enter > > home z", true, false),
+        ("> t space home z", false, true),
+        ("> home t z", false, true),
+        ("> ! enter left z", false, false),
+        ("! enter > ! enter left home z", true, false),
+    ] {
+        let mut tui = sandbox();
+        tui.press(keys).shows("with the same settings");
+        assert_eq!(!tui.world().context().options.bugs.is_empty(), has_bug, "{keys}");
+        assert_eq!(tui.run_tree().clock().is_some(), is_timed, "{keys}");
+    }
+}
+
+#[test]
+fn turning_timed_mode_on_and_off_again_keeps_the_steps_ahead() {
+    let mut tui = sandbox();
+    assert!(!tui.press("space c A 0 home t t space space").is_up("A0"));
+}
+
+#[test]
+fn undone_takeover_stays_undone_although_its_first_steps_would_come_anyway() {
+    let mut tui = sandbox();
+    tui.press("v left space");
+    assert!(tui.run_tree().steps_ahead() > 0);
+    let actions = tui.repeat("space", 20).run_tree().actions();
+    assert!(!actions.iter().any(|action| matches!(action, Action::Drop(_))));
+}
+
+#[test]
+fn typed_delivery_is_shown_again_after_going_back() {
+    let mut tui = sandbox_after("elect L0; phase1 L0 A1 A2");
+    let end = tui.run_tree().current_node_id();
+    tui.press("home space space space left space end");
+    assert_eq!(tui.run_tree().current_node_id(), end);
 }
 
 #[test]
@@ -175,7 +215,7 @@ fn caption_is_replaced_saved_and_shown_on_replay() {
     let mut reopened = Tui::home(Vec::new());
     _ = reopened.app.open_file_contents("run", &tui.saved());
     reopened.press("j").pick("A0 crashes").shows("On a branch");
-    reopened.press("j").pick("Sandbox").press("home g").wait(9_000);
+    reopened.press("j").pick("A0 adopts").press("home g").wait(9_000);
     assert_eq!(reopened.shows("Look at R0").step_number(), 2);
     reopened.press("C ctrl-u enter").does_not_show("Look at R0");
 }
@@ -432,7 +472,7 @@ fn run_that_was_reset_is_resumed_and_listed_with_its_steps() {
     let mut tui = sandbox();
     tui.repeat("space", 6).press("q z");
     tui.press("c A 0 space z q").shows("resume at step 0");
-    tui.press("space j").pick("Sandbox");
+    tui.press("space j").pick("A0 crashes");
     assert!(!tui.is_up("A0"));
     tui.press("z q").click_on("Saved runs");
     tui.shows("step 0 (2 recorded)");

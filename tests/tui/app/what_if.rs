@@ -523,3 +523,10 @@ fn replay_of_a_generated_run_does_not_keep_its_title() {
     tui.press("o down right enter").does_not_show("Run to");
     sandbox().press("! enter B o down right enter").does_not_show("Counterexample");
 }
+
+#[test]
+fn what_if_says_that_steps_ahead_are_left_out() {
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("e L 1 space space home o down down down left enter");
+    tui.has_caption("The steps of L1 are left out.");
+}

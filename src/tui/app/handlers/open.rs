@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use crate::engine::sim::Setup;
 use crate::engine::syntax::Lesson;
 use crate::tui::app::availability::unsafe_setting_to_demonstrate;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
@@ -35,10 +34,8 @@ pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -
 /// Replaces the run with a new sandbox that has the same settings. This is the reset for a run that
 /// can't simply be rewound, such as one that has used half of its size limit.
 pub(crate) fn fresh_run(workspace: &mut Workspace) -> UpdateResult {
-    let fresh = workspace.session()?.read_as_free_play(|play| {
-        let context = play.run().world().context();
-        options::fresh_sandbox(play, Setup::new(context.cluster, context.options.clone()))
-    })?;
+    let settings = workspace.session()?.read_as_free_play(options::latest_settings);
+    let fresh = options::fresh_sandbox(&settings)?;
     let notice = options::reset_notice(&fresh, "among the saved runs");
     workspace.replace(fresh.into());
     Ok(FollowUp::Notice(notice))

@@ -2,8 +2,9 @@
 //! run.
 
 use super::saved_run_entry;
-use crate::engine::narration::ViewOptions;
+use crate::engine::narration::{ViewOptions, summarize_step};
 use crate::engine::timeline::{MarkKind, RunTree, TimelineMark};
+use crate::engine::wording::format_count;
 use crate::lesson::LessonFrame;
 use crate::tui::app::input::{AppCommand, Move};
 use crate::tui::app::library::{ContentLibrary, SaveFileKey, SavedRun};
@@ -22,7 +23,7 @@ pub(crate) fn jump_picker(session: &Session, library: &ContentLibrary, unix_time
     };
     let mut entries = event_entries(play);
     entries.extend(caption_entries(play.run()));
-    entries.extend(branch_entries(play.run()));
+    entries.extend(branch_entries(play.view(), play.run()));
     if !session.is_experiment() {
         let others = other_runs(session, library).take(MAX_ENTRIES);
         entries.extend(others.map(|run| saved_run_entry(run, unix_time).with_group("Other runs")));
@@ -91,13 +92,14 @@ fn caption_entries(run: &RunTree) -> impl Iterator<Item = PickerEntry> {
     })
 }
 
-fn branch_entries(run: &RunTree) -> impl Iterator<Item = PickerEntry> {
-    run.branches().into_iter().map(|branch| {
-        let name = run.branch_name(branch.start).unwrap_or("First branch");
-        let marker = if branch.is_current { " (current)" } else { "" };
-        PickerEntry::new(format!("{name}{marker}"), AppCommand::GoToRunTreeNode(branch.end))
-            .with_group("Ends of branches")
-            .with_status(format!("step {}", branch.length))
+fn branch_entries(view: &ViewOptions, run: &RunTree) -> impl Iterator<Item = PickerEntry> {
+    run.branches().into_iter().filter_map(|branch| {
+        let summary = summarize_step(view, run.distinguishing_step(branch.end)?);
+        let marker = if branch.end == run.branch_end() { " (current)" } else { "" };
+        let entry =
+            PickerEntry::new(format!("{summary}{marker}"), AppCommand::GoToRunTreeNode(branch.end));
+        let length = format_count(branch.length as usize, "step", "steps");
+        Some(entry.with_group("Ends of branches").with_status(length))
     })
 }
 

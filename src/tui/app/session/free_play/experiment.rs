@@ -46,11 +46,12 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
 /// If the model checker found the run, `verdict` is its conclusion.
 pub(crate) fn generated(
     title: &str,
-    run: RunTree,
+    mut run: RunTree,
     view: ViewOptions,
     plan: &Plan,
     verdict: Option<String>,
 ) -> Result<FreePlay, InputError> {
+    run.clear_redo();
     let origin = Origin::Generated { start: run.step_number(), unsafe_setting: None, verdict };
     let mut experiment = FreePlay::new(title, run, Visibility::new(view, origin));
     experiment.apply_plan(plan)?;

@@ -4,7 +4,7 @@
 //! that was opened on top of another session, usually a lesson.
 
 use super::FreePlay;
-use super::options::{actions_to_set_options, protocol_options, reset_notice};
+use super::options::{actions_to_set_options, latest_settings, reset_notice};
 use crate::engine::narration::Milestone;
 use crate::engine::sim::Progress;
 use crate::engine::timeline::{Plan, RunTree};
@@ -48,7 +48,7 @@ pub(crate) fn handle_move(
         Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => play.take_next_step()?,
         Move::Back | Move::ClickerBack => {
             check_can_go_back(play)?;
-            play.undo();
+            play.navigate(|run| _ = run.undo());
         }
         Move::First => {
             if let Some(verdict) = play.checker_verdict_if_at_start() {
@@ -80,20 +80,19 @@ pub(crate) fn go_to_step(play: &mut FreePlay, step: u32) -> Result<(), InputErro
     Ok(())
 }
 
-/// Returns to the first step, and keeps the current options and timing. Space then starts a new
+/// Returns to the first step, and keeps the [`latest_settings`]. Space then starts a new
 /// branch instead of repeating the recorded steps. An experiment's first step is the state after
 /// the fault that opened it.
 ///
 /// A long run never gets here: [`command_for_move`] replaces it with a fresh run.
 fn reset(play: &mut FreePlay) -> Result<Option<String>, InputError> {
-    let (options, timing) = (protocol_options(play).clone(), play.timing().clone());
-    let (is_timed, first_step) = (play.is_timed(), play.first_step());
+    let (settings, first_step) = (latest_settings(play), play.first_step());
     play.navigate(|run| {
         run.jump_to_step(first_step);
         run.clear_redo();
     });
-    play.set_timing(timing, is_timed)?;
-    play.apply_plan(&Plan::immediate(actions_to_set_options(play, &options)))?;
+    play.set_timing(settings.timing, settings.is_timed)?;
+    play.apply_plan(&Plan::immediate(actions_to_set_options(play, &settings.protocol)))?;
     Ok(Some(reset_notice(play, "in the jump list (<kbd>j</kbd>)")))
 }
 

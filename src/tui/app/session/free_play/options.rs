@@ -5,7 +5,7 @@ use itertools::{Itertools, chain};
 use super::FreePlay;
 use crate::engine::narration::join_with_and;
 use crate::engine::protocol::ProtocolOptions;
-use crate::engine::sim::{Action, OptionChange, Setup, next_client_request};
+use crate::engine::sim::{Action, Clock, OptionChange, Setup, next_client_request};
 use crate::engine::timeline::{Plan, RunTree};
 use crate::tui::app::input::{InputError, OptionsMenuValues};
 use crate::tui::app::library::DEFAULT_RUN_TITLE;
@@ -18,13 +18,27 @@ pub(crate) fn toggle_timed_mode(play: &mut FreePlay) -> Result<bool, InputError>
 }
 
 pub(crate) fn menu_values(play: &FreePlay, shows_outcome: bool) -> OptionsMenuValues {
+    OptionsMenuValues { shows_outcome, ..settings_of(play, play.run()) }
+}
+
+/// Returns the settings after the steps that Space would replay. Going back to before a bug was
+/// switched on doesn't switch it off for good, but undoing it does.
+pub(crate) fn latest_settings(play: &FreePlay) -> OptionsMenuValues {
+    let mut run = play.run().with_only_replayed_steps_ahead();
+    run.jump_to_end();
+    settings_of(play, &run)
+}
+
+/// Returns the settings in the current state of `run`. If it is untimed, the timing is the one that
+/// `play` remembers.
+fn settings_of(play: &FreePlay, run: &RunTree) -> OptionsMenuValues {
     OptionsMenuValues {
-        cluster: play.run().world().cluster(),
-        protocol: protocol_options(play).clone(),
-        is_timed: play.is_timed(),
-        timing: play.timing().clone(),
+        cluster: run.world().cluster(),
+        protocol: run.world().context().options.clone(),
+        is_timed: run.clock().is_some(),
+        timing: run.clock().map_or(play.timing(), Clock::settings).clone(),
         reconfiguration: None,
-        shows_outcome,
+        shows_outcome: false,
     }
 }
 
@@ -47,10 +61,11 @@ pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(
     play.apply_plan(&Plan::immediate(actions))
 }
 
-/// Returns a new sandbox for `setup`, with the timing of `play`.
-pub(crate) fn fresh_sandbox(play: &FreePlay, setup: Setup) -> Result<FreePlay, InputError> {
-    let mut sandbox = FreePlay::sandbox(DEFAULT_RUN_TITLE, RunTree::new(setup)?);
-    sandbox.set_timing(play.timing().clone(), play.is_timed())?;
+/// Returns a new sandbox with the cluster, the protocol options and the timing of `values`.
+pub(crate) fn fresh_sandbox(values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
+    let run = RunTree::new(Setup::new(values.cluster, values.protocol.clone()))?;
+    let mut sandbox = FreePlay::sandbox(DEFAULT_RUN_TITLE, run);
+    sandbox.set_timing(values.timing.clone(), values.is_timed)?;
     Ok(sandbox)
 }
 
@@ -86,12 +101,8 @@ pub(crate) fn reset_notice(play: &FreePlay, location: &str) -> String {
 
 /// Returns the actions that change the protocol options of `play` to `options`.
 pub(super) fn actions_to_set_options(play: &FreePlay, options: &ProtocolOptions) -> Vec<Action> {
-    OptionChange::between(protocol_options(play), options)
+    OptionChange::between(&play.run().world().context().options, options)
         .into_iter()
         .map(Action::SetOption)
         .collect()
-}
-
-pub(super) fn protocol_options(play: &FreePlay) -> &ProtocolOptions {
-    &play.run().world().context().options
 }

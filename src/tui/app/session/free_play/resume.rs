@@ -16,7 +16,6 @@ pub(crate) fn capture(play: &FreePlay) -> Autosave {
     Autosave {
         last_step: last_step.unwrap_or_default(),
         steps: play.run().step_count_in_all_branches(),
-        undone_step: play.start_of_undone_change(),
         has_gap_in_command_names: play.has_gap_in_command_names(),
         experiment: play.origin().experiment_start().map(|start| saved_experiment(play, start)),
         ..Autosave::default()
@@ -63,9 +62,7 @@ pub(crate) fn restore(
             verdict: experiment.verdict.clone(),
         });
     }
-    let mut play = FreePlay::new(title, run, Visibility::new(view, origin));
-    play.restore_undone_change(saved.undone_step);
-    play
+    FreePlay::new(title, run, Visibility::new(view, origin))
 }
 
 /// Finds the page and the [`LessonFrame`] on which a saved experiment began. If an edit to the page

@@ -74,6 +74,7 @@ impl FreePlay {
             is_playing: self.is_playing(),
             now: self.virtual_time(),
             next_action: self.next_action(),
+            has_started_branch: self.stepper.has_started_branch(),
             ..SceneInput::new(self.run(), self.view())
         }
     }
@@ -97,10 +98,6 @@ impl FreePlay {
     /// Returns the action that Space or autoplay takes next.
     pub(crate) const fn next_action(&self) -> Option<&Action> {
         self.stepper.next_action()
-    }
-
-    pub(super) fn start_of_undone_change(&self) -> Option<u32> {
-        self.stepper.start_of_undone_change()
     }
 
     pub(super) fn timing(&self) -> &TimingSettings {
@@ -160,7 +157,7 @@ impl FreePlay {
     }
 
     pub(crate) fn take_step(&mut self, action: &Action) -> Result<(), InputError> {
-        self.stepper.take_step(action, self.virtual_time(), self.visibility.view())?;
+        self.stepper.take_step(action, self.virtual_time())?;
         self.after_run_change([action]);
         Ok(())
     }
@@ -168,7 +165,7 @@ impl FreePlay {
     /// Takes the immediate steps of `plan`, and records its queued steps for the user to step
     /// through. If the plan has captions to read, pauses autoplay.
     pub(crate) fn apply_plan(&mut self, plan: &Plan) -> Result<(), InputError> {
-        let result = self.stepper.apply_plan(plan, self.virtual_time(), self.visibility.view());
+        let result = self.stepper.apply_plan(plan, self.virtual_time());
         // Do this even after an error, because the actions before the failed one have been taken.
         self.after_run_change(chain(&plan.immediate, &plan.queued));
         result?;
@@ -188,16 +185,6 @@ impl FreePlay {
     /// Goes to `step` of the current branch, or to its last step if it has fewer.
     pub(crate) fn seek(&mut self, step: u32) {
         self.navigate(|run| run.jump_to_step(step));
-    }
-
-    pub(super) fn undo(&mut self) {
-        self.stepper.undo();
-        self.after_run_change([]);
-    }
-
-    pub(super) fn restore_undone_change(&mut self, step: Option<u32>) {
-        self.stepper.restore_undone_change(step);
-        self.after_run_change([]);
     }
 
     /// Makes the current step the start of the experiment, so that stepping back closes it.

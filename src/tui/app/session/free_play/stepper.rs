@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use super::scheduler::Scheduler;
-use crate::engine::narration::{ViewOptions, summarize_step};
 use crate::engine::sim::{Action, Clock, CommandSubmissionMode, TimingSettings};
 use crate::engine::timeline::{NodeId, Plan, RunTree};
 use crate::tui::app::input::InputError;
@@ -16,6 +15,8 @@ pub(super) struct Stepper {
     queued: Option<QueuedSteps>,
     /// The settings of timed mode, which are remembered while it is off.
     timing: TimingSettings,
+    /// Whether the user has just taken a step in place of the steps that were ahead.
+    has_started_branch: bool,
 }
 
 /// Future steps that a plan has already recorded in the run. Space takes them, like a redo.
@@ -29,9 +30,10 @@ struct QueuedSteps {
 impl Stepper {
     pub(super) fn new(run: RunTree, submission_mode: CommandSubmissionMode) -> Self {
         let timing = run.clock().map(Clock::settings).cloned().unwrap_or_default();
-        let mut scheduler = Scheduler::new(submission_mode);
-        scheduler.pick_next_step(&run);
-        Self { run, scheduler, queued: None, timing }
+        let scheduler = Scheduler::new(submission_mode);
+        let mut stepper = Self { run, scheduler, queued: None, timing, has_started_branch: false };
+        stepper.settle();
+        stepper
     }
 
     pub(super) const fn run(&self) -> &RunTree {
@@ -42,6 +44,10 @@ impl Stepper {
         self.scheduler.next_action()
     }
 
+    pub(super) const fn has_started_branch(&self) -> bool {
+        self.has_started_branch
+    }
+
     /// Returns the virtual time from the last step to the next, or `None` outside timed mode.
     pub(super) fn time_between_steps(&self) -> Option<Duration> {
         Some(self.scheduler.due_time().saturating_sub(self.run.clock()?.now()))
@@ -50,23 +56,8 @@ impl Stepper {
     /// Calls `movement` to go to another recorded state of the run.
     pub(super) fn navigate(&mut self, movement: impl FnOnce(&mut RunTree)) {
         movement(&mut self.run);
-        self.scheduler.pick_next_step(&self.run);
-    }
-
-    pub(super) fn undo(&mut self) {
-        self.scheduler.undo(&mut self.run);
-        self.scheduler.pick_next_step(&self.run);
-    }
-
-    /// Returns the step at which the user's most recently undone change, such as a crash, begins.
-    /// Returns `None` if that change is not on this branch.
-    pub(super) fn start_of_undone_change(&self) -> Option<u32> {
-        self.scheduler.start_of_undone_change(&self.run)
-    }
-
-    pub(super) fn restore_undone_change(&mut self, step: Option<u32>) {
-        self.scheduler.restore_undone_change(&self.run, step);
-        self.scheduler.pick_next_step(&self.run);
+        self.has_started_branch = false;
+        self.settle();
     }
 
     pub(super) fn set_caption(&mut self, text: &str) {
@@ -74,17 +65,17 @@ impl Stepper {
     }
 
     /// Applies `action`. In timed mode, the scheduled action happens when it is due, and any other
-    /// happens `now`. If the action starts a new branch, `view` is used to write the branch's name.
+    /// happens `now`.
     pub(super) fn take_step(
         &mut self,
         action: &Action,
         now: Option<Duration>,
-        view: &ViewOptions,
     ) -> Result<(), InputError> {
         let is_scheduled = self.next_action() == Some(action);
         let time = if is_scheduled { Some(self.scheduler.due_time()) } else { now };
-        self.record(action, time, view)?;
-        self.scheduler.pick_next_step(&self.run);
+        self.has_started_branch = false;
+        self.record(action, time)?;
+        self.settle();
         Ok(())
     }
 
@@ -94,22 +85,20 @@ impl Stepper {
         &mut self,
         plan: &Plan,
         now: Option<Duration>,
-        view: &ViewOptions,
     ) -> Result<(), InputError> {
         let step_before = self.run.step_number();
-        let mut result = plan
-            .immediate
-            .iter()
-            .try_for_each(|action| self.record_action_of_plan(action, now, view));
+        self.has_started_branch = false;
+        let mut result =
+            plan.immediate.iter().try_for_each(|action| self.record_action_of_plan(action, now));
         self.run.group_steps_since(step_before);
 
         // Steps are queued by taking them and then rewinding. That way they are saved with the run.
         let position = self.run.current_node_id();
         if result.is_ok() {
-            result = self.record_queued_steps(plan, now, view);
+            result = self.record_queued_steps(plan, now);
         }
         self.run.jump(position);
-        self.scheduler.pick_next_step(&self.run);
+        self.settle();
         result
     }
 
@@ -134,30 +123,26 @@ impl Stepper {
         };
         self.run.set_timing(clock_settings)?;
         self.timing = timing;
-        self.scheduler.pick_next_step(&self.run);
+        self.settle();
         Ok(remaining_steps)
     }
 
-    /// Applies `action`. In timed mode, it happens at the virtual `time`, or at once if `time` is
-    /// past.
-    fn record(
-        &mut self,
-        action: &Action,
-        time: Option<Duration>,
-        view: &ViewOptions,
-    ) -> Result<(), InputError> {
-        let is_redo = self.scheduler.is_recorded_step(&self.run, action);
-        let starts_branch = !is_redo && self.run.next_action().is_some_and(|next| next != action);
+    /// Makes the current state one at which undo and redo stop, and picks its next step.
+    fn settle(&mut self) {
+        self.run.split_undo_group();
+        self.scheduler.pick_next_step(&self.run);
+    }
 
-        self.run.apply_at_time(time.unwrap_or_default(), action.clone())?;
-        if !is_redo {
-            // If an old branch happens to have the same step here, don't go on along that branch.
-            self.run.clear_redo();
+    /// Applies `action`. In timed mode, it happens at the virtual `time`, or at once if `time` is
+    /// past. If it is the step ahead, it keeps its recorded time.
+    fn record(&mut self, action: &Action, time: Option<Duration>) -> Result<(), InputError> {
+        if !self.run.replay_if_ahead(action) {
+            let has_steps_ahead = self.run.steps_ahead() > 0;
+            self.run.apply_at_time(time.unwrap_or_default(), action.clone())?;
+            self.has_started_branch |= has_steps_ahead;
         }
-        if starts_branch && let Some(step) = self.run.last_step() {
-            let name = summarize_step(view, step);
-            self.run.set_branch_name(self.run.current_node_id(), &name);
-        }
+        // The step may be shared with an older branch, whose undo group must not go on from it.
+        self.run.split_undo_group();
         Ok(())
     }
 
@@ -165,12 +150,10 @@ impl Stepper {
         &mut self,
         plan: &Plan,
         now: Option<Duration>,
-        view: &ViewOptions,
     ) -> Result<(), InputError> {
         let after_step = self.run.step_number();
         for (index, action) in plan.queued.iter().enumerate() {
-            self.run.clear_redo();
-            self.record_action_of_plan(action, now, view)?;
+            self.record_action_of_plan(action, now)?;
             self.queued = Some(QueuedSteps { after_step, last_node: self.run.current_node_id() });
             if let Some(caption) = plan.captions.get(&index) {
                 self.set_caption(caption);
@@ -185,13 +168,12 @@ impl Stepper {
         &mut self,
         action: &Action,
         now: Option<Duration>,
-        view: &ViewOptions,
     ) -> Result<(), InputError> {
         let arrival = match (action, self.run.clock()) {
             (Action::Deliver(envelope), Some(clock)) => clock.arrival_time(envelope),
             _ => None,
         };
-        self.record(action, arrival.max(now), view)
+        self.record(action, arrival.max(now))
     }
 
     /// Returns `true` if all steps ahead of the current one were queued by the latest plan.

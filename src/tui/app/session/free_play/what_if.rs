@@ -4,10 +4,9 @@
 use super::origin::Origin;
 use super::visibility::Visibility;
 use super::{FreePlay, options, what_if_caption};
-use crate::engine::narration::describe_upcoming_action;
+use crate::engine::narration::{ViewOptions, describe_upcoming_action};
 use crate::engine::protocol::ProcessId;
-use crate::engine::sim::Setup;
-use crate::engine::timeline::Replay;
+use crate::engine::timeline::{Replay, RunTree};
 use crate::tui::app::input::{InputError, OptionsMenuValues};
 
 /// Returns the run of `play` as it would be with the cluster, the quorums and the options of
@@ -15,48 +14,47 @@ use crate::tui::app::input::{InputError, OptionsMenuValues};
 pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
     if play.is_timed() {
         // Start afresh. A replay adds steps for new processes, so the recorded times wouldn't hold.
-        let mut what_if =
-            options::fresh_sandbox(play, Setup::new(values.cluster, values.protocol.clone()))?;
+        let mut what_if = options::fresh_sandbox(values)?;
         options::apply(&mut what_if, values)?;
         return Ok(what_if);
     }
 
-    let replay = replay_with(play, values)?;
+    let original = play.run().with_only_replayed_steps_ahead();
+    let replay = replay_with(play.view(), &original, values)?;
     let mut what_if = free_play_on_replay(play, &replay);
-    what_if.apply_plan(&replay.plan)?;
     options::apply(&mut what_if, values)?;
-    let is_empty_sandbox = play.run().length_including_steps_ahead() == 0 && !play.is_experiment();
+    let is_empty_sandbox = original.length_including_steps_ahead() == 0 && !play.is_experiment();
     if !is_empty_sandbox {
-        what_if.set_caption(&what_if_caption::describe_difference(
-            play.view(),
-            play.run(),
-            &replay,
-        ));
+        what_if.set_caption(&what_if_caption::describe_difference(play.view(), &original, &replay));
     }
     Ok(what_if)
 }
 
-/// Replays the run with the cluster and the quorum sizes of `values`.
-fn replay_with(play: &FreePlay, values: &OptionsMenuValues) -> Result<Replay, InputError> {
-    let mut setup = play.run().setup().clone();
+/// Replays `run` with the cluster and the quorum sizes of `values`.
+fn replay_with(
+    view: &ViewOptions,
+    run: &RunTree,
+    values: &OptionsMenuValues,
+) -> Result<Replay, InputError> {
+    let mut setup = run.setup().clone();
     let changes_acceptors = values.cluster.acceptors != setup.cluster.acceptors;
-    if changes_acceptors && play.run().world().context().has_reconfiguration_request() {
+    if changes_acceptors && run.world().context().has_reconfiguration_request() {
         return Err(InputError::ReconfigurationNamesAcceptors);
     }
     setup.cluster = values.cluster;
     setup.options.phase1_quorum = values.protocol.phase1_quorum;
     setup.options.phase2_quorum = values.protocol.phase2_quorum;
-    let replay = Replay::new(play.run(), &setup)?;
+    let replay = Replay::new(run, &setup)?;
 
     // Stopping early for lack of a quorum is a result worth showing. Any other stop is an error.
     let first_unreplayed_step = replay.length_before_each_step.len() as u32 + 1;
-    if first_unreplayed_step <= play.run().step_number()
+    if first_unreplayed_step <= run.step_number()
         && replay.missing_quorum.is_none()
-        && let Some(step) = play.run().step_at(first_unreplayed_step)
+        && let Some(step) = run.step_at(first_unreplayed_step)
     {
         return Err(InputError::StepImpossibleInNewCluster {
             number: first_unreplayed_step,
-            action: describe_upcoming_action(play.view(), &step.before.world, &step.action),
+            action: describe_upcoming_action(view, &step.before.world, &step.action),
         });
     }
     Ok(replay)
