@@ -116,7 +116,9 @@ fn task_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     hints.extend([KeyHint::new(Move::Hint), back_hint(guide)]);
     hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(guide.has_next_page()));
     hints.push(KeyHint::new(Move::Reset).available_if(guide.has_steps_in_task()));
-    hints.push(KeyHint::labeled(Move::ClickerNext, "show next step"));
+    if scene_input.next_message().is_none() {
+        hints.push(KeyHint::labeled(Move::ClickerNext, "show next step"));
+    }
     hints.push(KeyHint::new(Move::Up).available_if(can_deliver));
     hints
 }

@@ -359,7 +359,7 @@ impl Session {
             Move::Digit(digit) if self.is_interactive() => {
                 Some(message_with_digit(&self.scene_input(), digit)?)
             }
-            Move::Step | Move::Confirm => selected.cloned(),
+            Move::Step | Move::Confirm | Move::ClickerNext => selected.cloned(),
             Move::Forward if self.run().steps_ahead() == 0 => selected.cloned(),
             _ => None,
         })
