@@ -8,6 +8,7 @@ mod faq;
 mod faults;
 mod faults_on_slides;
 mod fuzz;
+mod history;
 mod keymap;
 mod lesson_results;
 mod lessons;

@@ -1,0 +1,378 @@
+//! The rules of a run's history, checked after random keys: going back, replaying, branching and
+//! reopening.
+//!
+//! A *branch* is a path from the start of the run to a step that nothing follows. A *change* is
+//! something that the user did to the run with one key or line, such as a crash. `docs/keys.md`
+//! lists the keys.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use itertools::Itertools;
+use paxoscope::engine::narration::{describe_upcoming_action, summarize_step};
+use paxoscope::engine::sim::{Action, Step};
+use paxoscope::engine::syntax::format_action;
+use paxoscope::engine::timeline::RunTree;
+use paxoscope::tui::app::{ClickTarget, Overlay, Session};
+use paxoscope::tui::scene::StatusLineTopic;
+use proptest::collection::vec;
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
+
+use crate::common::screen::Tui;
+use crate::common::strategies::cases;
+use crate::tui::fixtures::{Opener, sandbox, slide};
+
+/// Replays the run with five acceptors, and then with three again.
+const WHAT_IFS: &[&str] = &["o right right enter", "o left left enter"];
+
+/// Makes the messages of timed mode slower.
+const LONGER_DELAY: &str = "o down down down down down down down down down down right enter";
+
+const STEPS: &[&str] =
+    &["space", "space space space", ">", "page-down", "right", "2", "down enter"];
+const MOVES: &[&str] =
+    &["left", "left", "left left left", "right", "home", "home space space", "end", "<", "z"];
+const CHANGES: &[&str] = &[
+    "c A 0",
+    "c L 0",
+    "r A 0",
+    "e L 0",
+    "e L 1",
+    "p L 0",
+    "v",
+    "D",
+    "d enter",
+    "n L 0 A 0 enter",
+    "h",
+    "! enter",
+];
+const LINES: &[&str] = &["deliver all", "crash A1; restart A1", "elect L0; phase1 L0 A1 A2"];
+
+/// A fault that no [`Input`] causes.
+const UNIQUE_FAULT: &str = "slow A0";
+
+#[derive(Clone, Debug)]
+enum Input {
+    Keys(&'static str),
+    Line(&'static str),
+    /// Half a second of autoplay. In timed mode, it usually ends between two steps.
+    Autoplay,
+    JumpToBranch(Index),
+    Reopen,
+}
+
+fn inputs() -> impl Strategy<Value = Vec<Input>> {
+    let input = prop_oneof![
+        8 => select(STEPS).prop_map(Input::Keys),
+        10 => select(MOVES).prop_map(Input::Keys),
+        6 => select(CHANGES).prop_map(Input::Keys),
+        2 => select(&["t", "t", LONGER_DELAY][..]).prop_map(Input::Keys),
+        1 => select(WHAT_IFS).prop_map(Input::Keys),
+        1 => select(LINES).prop_map(Input::Line),
+        1 => Just(Input::Autoplay),
+        2 => any::<Index>().prop_map(Input::JumpToBranch),
+        1 => Just(Input::Reopen),
+    ];
+    vec(input, 0..24)
+}
+
+/// Opens a sandbox or, less often, an experiment on a slide.
+fn opener() -> impl Strategy<Value = Opener> {
+    let experiment: Opener = || {
+        let mut tui = slide(31, 1);
+        tui.press("c A 2");
+        // Without the slides below it, going back from its start doesn't close the experiment.
+        tui.reopen();
+        tui
+    };
+    select(vec![sandbox, sandbox, sandbox, experiment])
+}
+
+fn send(tui: &mut Tui, input: &Input) {
+    match input {
+        // Page Down would close an experiment that has no next step.
+        Input::Keys("page-down") if tui.is_in_experiment() => {}
+        Input::Keys(keys) => press_until_refused(tui, keys),
+        Input::Line(line) => _ = tui.enter(":", line),
+        Input::Autoplay => {
+            tui.press("g").wait(500);
+            if tui.app.needs_frequent_ticks() {
+                tui.press("g");
+            }
+        }
+        Input::JumpToBranch(index) => {
+            let rows = branch_rows(tui.press("j"));
+            if !rows.is_empty() {
+                tui.click(&ClickTarget::Row(index.get(&rows).0));
+            }
+        }
+        Input::Reopen => _ = tui.reopen(),
+    }
+    // Closes a prompt that has refused its input.
+    tui.press("esc");
+}
+
+/// Presses `keys`. If `p` is refused, for example, its target `L 0` is not typed.
+fn press_until_refused(tui: &mut Tui, keys: &str) {
+    for key in keys.split(' ') {
+        if tui.press(key).app.did_last_operation_fail() {
+            return;
+        }
+    }
+}
+
+fn after(open: Opener, inputs: &[Input]) -> Tui {
+    let mut tui = open();
+    for input in inputs {
+        send(&mut tui, input);
+    }
+    tui
+}
+
+/// Returns the row, the label and the status of each branch in the open jump list.
+fn branch_rows(tui: &Tui) -> Vec<(usize, String, String)> {
+    let Some(Overlay::Picker(list)) = tui.app.overlay() else { panic!("{}", tui.text()) };
+    let rows = list.visible_entries().into_iter().enumerate();
+    rows.filter(|(_, entry)| entry.group == "Ends of branches")
+        .map(|(row, entry)| (row, entry.label.clone(), entry.status.clone()))
+        .collect()
+}
+
+/// The actions of a branch, each with its time in timed mode.
+type TimedActions = Vec<(Action, Option<Duration>)>;
+
+fn current_branch(run: &RunTree) -> TimedActions {
+    let steps = (1..).map_while(|number| Some((run.step_at(number)?, run.time_of_step(number))));
+    steps.map(|(step, time)| (step.action.clone(), time)).collect()
+}
+
+fn all_branches(run: &RunTree) -> Vec<TimedActions> {
+    let mut run = run.clone();
+    let ends = run.branches().into_iter().map(|branch| branch.end);
+    ends.map(|end| {
+        run.jump(end);
+        current_branch(&run)
+    })
+    .collect()
+}
+
+fn is_timed(tui: &Tui) -> bool {
+    tui.run_tree().clock().is_some()
+}
+
+/// Presses Home, and then Space once for each step of the current branch, except that it stops
+/// before a step whose number is in `undone`. Asserts that each Space takes the recorded step.
+fn assert_replays(tui: &mut Tui, undone: &BTreeSet<u32>) {
+    let run = tui.press("home").run_tree().clone();
+    for step in run.step_number() + 1..=run.length_including_steps_ahead() {
+        if undone.contains(&step) {
+            return;
+        }
+        let node = tui.press("space").run_tree().current_node_id();
+        assert_eq!(Some(node), run.node_at_step(step), "{}", tui.text());
+    }
+    assert_eq!(current_branch(tui.run_tree()), current_branch(&run));
+}
+
+/// Sends `input`, and updates `undone`: the numbers of the steps ahead that belong to a change that
+/// `←` has undone.
+fn send_and_track_undone(tui: &mut Tui, input: &Input, undone: &mut BTreeSet<u32>) {
+    let old = tui.run_tree().clone();
+    send(tui, input);
+    let run = tui.run_tree();
+    if matches!(input, Input::Keys(keys) if keys.starts_with("left")) {
+        let is_in_change = |step: &u32| run.is_in_undo_group(run.node_at_step(*step).unwrap());
+        undone.extend((run.step_number() + 1..=old.step_number()).filter(is_in_change));
+    }
+    if run.setup() != old.setup() || current_branch(run) != current_branch(&old) {
+        undone.clear();
+    }
+    undone.retain(|&step| step > run.step_number());
+}
+
+/// Returns the label and the status of each branch in the jump list, sorted.
+fn listed_branches(tui: &mut Tui) -> Vec<(String, String)> {
+    let rows = branch_rows(tui.press("j"));
+    tui.press("esc");
+    rows.into_iter().map(|(_, label, status)| (label, status)).sorted().collect()
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { max_shrink_time: 20_000, ..cases(200) })]
+
+    #[test]
+    fn home_and_space_replay_the_branch_up_to_an_undone_change(
+        open in opener(),
+        inputs in inputs(),
+    ) {
+        let mut tui = open();
+        let mut undone = BTreeSet::new();
+        // Home alone would keep a timing that was set at the first step, so leave that step.
+        for input in inputs.iter().chain([&Input::Keys("right")]) {
+            send_and_track_undone(&mut tui, input, &mut undone);
+        }
+        assert_replays(&mut tui, &undone);
+    }
+
+    #[test]
+    fn redone_fault_is_replayed(open in opener(), inputs in inputs(), reopens in any::<bool>()) {
+        let mut tui = after(open, &inputs);
+        tui.apply(UNIQUE_FAULT).press("left right space space");
+        if reopens {
+            tui.reopen();
+        }
+        assert_replays(&mut tui, &BTreeSet::new());
+    }
+
+    #[test]
+    fn undone_fault_stays_undone(
+        open in opener(),
+        inputs in inputs(),
+        what_if_before_undo in any::<bool>(),
+        detour in 0..5,
+    ) {
+        let mut tui = after(open, &inputs);
+        tui.apply(UNIQUE_FAULT);
+        if what_if_before_undo {
+            send(&mut tui, &Input::Keys(WHAT_IFS[0]));
+        }
+        let has_fault = |tui: &Tui| tui.world().is_slow("A0".parse().unwrap());
+        // A what-if starts a timed run afresh, and may stop early in an untimed one.
+        prop_assume!(has_fault(&tui));
+        let steps = tui.press("left").step_number() as usize;
+        match detour {
+            0 => send(&mut tui, &Input::Keys(WHAT_IFS[0])),
+            1 => _ = tui.reopen(),
+            2 => {
+                let file = tui.app.session().unwrap().to_scenario().to_ron();
+                tui = Tui::of(Session::from_scenario_text("run.ron", &file).unwrap().0);
+            }
+            3 => _ = tui.press("home").repeat("space", steps),
+            _ => _ = tui.press("z").repeat("space", steps),
+        }
+        prop_assert!(!has_fault(tui.repeat("space", 3)), "{}", tui.text());
+    }
+
+    #[test]
+    fn back_and_forward_return_to_the_same_state(
+        open in opener(),
+        inputs in inputs(),
+        change in select(CHANGES),
+    ) {
+        let mut tui = open();
+        // These keys may end in the middle of a change that has several steps.
+        let ending = [change, "left space", "right <"].map(Input::Keys);
+        for input in inputs.iter().chain(&ending) {
+            send(&mut tui, input);
+            let (node, was_timed) = (tui.run_tree().current_node_id(), is_timed(&tui));
+            if tui.press("left").app.did_last_operation_fail() {
+                continue;
+            }
+            prop_assert_eq!(tui.press("right").run_tree().current_node_id(), node);
+            // Where steps are ahead, leaving a state gives up a timing that no step has used.
+            prop_assert!(is_timed(&tui) == was_timed || tui.run_tree().steps_ahead() > 0);
+        }
+    }
+
+    #[test]
+    fn step_taken_with_space_is_undone_by_one_back(
+        open in opener(),
+        inputs in inputs(),
+        change in select(CHANGES),
+        rewind in select(&["esc", "home", "z"][..]),
+        count in 1..12_usize,
+    ) {
+        let mut tui = after(open, &inputs);
+        send(&mut tui, &Input::Keys(change));
+        let node = tui.press(rewind).repeat("space", count - 1).run_tree().current_node_id();
+        if !tui.press("space").app.did_last_operation_fail() {
+            prop_assert_eq!(tui.press("left").run_tree().current_node_id(), node);
+        }
+    }
+
+    #[test]
+    fn taking_the_step_that_is_ahead_keeps_the_steps_after_it(
+        open in opener(),
+        inputs in inputs(),
+        distance in 1..6_usize,
+    ) {
+        let mut tui = after(open, &inputs);
+        let branch = current_branch(tui.repeat("left", distance).run_tree());
+        let run = tui.run_tree();
+        let Some(action) = run.next_action() else { return Ok(()) };
+        prop_assume!(is_timed(&tui) == run.time_of_step(run.step_number() + 1).is_some());
+        if tui.app.session().unwrap().scene_input().next_action == Some(action) {
+            tui.press("space");
+        } else {
+            tui.enter(":", &format_action(action, run.world()));
+        }
+        prop_assert_eq!(current_branch(tui.run_tree()), branch);
+    }
+
+    #[test]
+    fn step_keys_take_the_announced_step(
+        open in opener(),
+        inputs in inputs(),
+        selections in 0..3_usize,
+        key in select(&["space", "enter", "page-down"][..]),
+    ) {
+        let mut tui = after(open, &inputs);
+        let lines = tui.repeat("down", selections).scene().narration;
+        let Some(next) = lines.iter().find(|line| line.topic == StatusLineTopic::Next) else {
+            return Ok(());
+        };
+        let step_number = tui.step_number();
+        if tui.press(key).step_number() == step_number {
+            prop_assert!(tui.app.did_last_operation_fail());
+            return Ok(());
+        }
+        let Step { before, action, .. } = tui.run_tree().step_at(step_number + 1).unwrap();
+        let view = tui.app.session().unwrap().scene_input().view.with_colored_command_names();
+        prop_assert_eq!(&describe_upcoming_action(&view, &before.world, action), &next.text);
+        prop_assert_eq!(tui.step_number(), step_number + 1);
+    }
+
+    #[test]
+    fn every_branch_keeps_its_steps_and_their_timing(
+        open in opener(),
+        inputs in inputs(),
+        branch in any::<Index>(),
+    ) {
+        let mut tui = open();
+        for input in &inputs {
+            let (setup, old) = (tui.run_tree().setup().clone(), all_branches(tui.run_tree()));
+            send(&mut tui, input);
+            let new = all_branches(tui.run_tree());
+            let is_kept = |old: &TimedActions| new.iter().any(|new| new.starts_with(old));
+            // A what-if is another run.
+            prop_assert!(old.iter().all(is_kept) || *tui.run_tree().setup() != setup);
+        }
+        send(&mut tui, &Input::JumpToBranch(branch));
+        assert_replays(&mut tui, &BTreeSet::new());
+    }
+
+    #[test]
+    fn jump_list_describes_each_branch_and_is_the_same_after_reopening(
+        open in opener(),
+        inputs in inputs(),
+    ) {
+        let mut tui = after(open, &inputs);
+        let (listed, current) = (listed_branches(&mut tui), current_branch(tui.run_tree()));
+        tui.reopen();
+        prop_assert_eq!(listed_branches(&mut tui), listed.clone());
+        prop_assert_eq!(current_branch(tui.run_tree()), current.clone());
+
+        for index in 0..listed.len() {
+            let mut copy = Tui::run(tui.run_tree());
+            let (row, label, status) = branch_rows(copy.press("j")).swap_remove(index);
+            let run = copy.click(&ClickTarget::Row(row)).run_tree().clone();
+            let view = copy.app.session().unwrap().scene_input().view;
+            let mut steps = run.past_steps_newest_first();
+            let description = label.trim_end_matches(" (current)");
+            prop_assert!(steps.any(|(_, step)| summarize_step(view, step) == description));
+            prop_assert_eq!(description != label, current_branch(&run) == current);
+            prop_assert!(status.split(' ').contains(&&*run.step_number().to_string()));
+        }
+    }
+}
