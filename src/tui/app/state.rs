@@ -369,10 +369,12 @@ impl App {
 
     fn apply_options(&mut self, values: &OptionsMenuValues) -> UpdateResult {
         self.shows_outcome = values.shows_outcome;
-        if values.is_timed && !self.is_timed() {
+        let was_timed = self.is_timed();
+        let follow_up = options::apply(&mut self.workspace, values)?;
+        if self.is_timed() && !was_timed {
             self.panel.select_tab(PanelTab::Costs);
         }
-        options::apply(&mut self.workspace, values)
+        Ok(follow_up)
     }
 
     fn open_menu(&mut self, menu: Menu) -> Result<(), InputError> {

@@ -16,6 +16,7 @@ mod lost_messages;
 mod message_digits;
 mod model_checker;
 mod mouse;
+mod options_menu;
 mod preemption;
 mod rival_commands;
 mod safety_and_progress;

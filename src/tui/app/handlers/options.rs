@@ -10,6 +10,9 @@ use crate::tui::app::workspace::Workspace;
 /// changing them replaces the run with a [`what_if`]: a replay with the new values.
 pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> UpdateResult {
     let current = current_options(workspace, values.shows_outcome)?;
+    if *values == current {
+        return Ok(FollowUp::Nothing);
+    }
     if !values.differs_in_cluster_or_quorums(&current) {
         workspace.change_run_or_fork(|play| options::apply(play, values))?;
         return Ok(FollowUp::Nothing);

@@ -21,6 +21,29 @@ pub struct OptionsMenuValues {
 }
 
 impl OptionsMenuValues {
+    /// Returns these values with what follows from them, such as the standby that a reconfiguration
+    /// needs. The menu's draft leaves that out, so it is gone as soon as its cause is.
+    pub(crate) fn with_consequences(&self) -> Self {
+        let mut values = self.clone();
+        let Cluster { acceptors, clients, .. } = self.cluster;
+        if self.cluster.is_colocated {
+            values.cluster = Cluster::new_colocated(acceptors, clients);
+            values.reconfiguration = None;
+        }
+        let needed_standby = match values.reconfiguration {
+            Some(MembershipChange::Replace) => 1,
+            Some(MembershipChange::Grow) => 2,
+            Some(MembershipChange::Shrink) | None => 0,
+        };
+        values.cluster.standby = values.cluster.standby.max(needed_standby);
+        let (count, majority) = (u32::from(acceptors), u32::from(acceptors / 2 + 1));
+        // `None` stands for a majority, which also replaces a size that is too large.
+        for size in [&mut values.protocol.phase1_quorum, &mut values.protocol.phase2_quorum] {
+            size.take_if(|size| *size > count || *size == majority);
+        }
+        values
+    }
+
     /// Returns `true` if the cluster or a quorum size differs from `other`. Neither can change once
     /// a run has started.
     pub(crate) fn differs_in_cluster_or_quorums(&self, other: &Self) -> bool {

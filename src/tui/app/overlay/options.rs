@@ -14,7 +14,7 @@ use crate::engine::wording::format_count;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Key, Move, OptionsMenuValues};
 
-/// With these limits, the cluster fits the smallest screen. Command-line flags can exceed them.
+/// The largest counts that the menu offers. Command-line flags can exceed them.
 const MAX_ACCEPTORS: u8 = 9;
 const MAX_PER_OTHER_ROLE: u8 = 5;
 const MAX_STANDBY: u8 = 3;
@@ -35,15 +35,15 @@ pub struct OptionRow {
     adjust: OptionAdjuster,
 }
 
-/// Changes an option to its next or previous value.
-type OptionAdjuster = Box<dyn Fn(&mut OptionsMenuValues, CycleDirection)>;
+/// Changes an option in the draft to its next or previous value.
+type OptionAdjuster = Box<dyn Fn(&mut OptionsMenu, CycleDirection)>;
 
 impl OptionRow {
     fn new(
         label: &'static str,
         value: impl Display,
         help: impl Into<String>,
-        adjust: impl Fn(&mut OptionsMenuValues, CycleDirection) + 'static,
+        adjust: impl Fn(&mut OptionsMenu, CycleDirection) + 'static,
     ) -> Self {
         Self { label, value: value.to_string(), help: help.into(), adjust: Box::new(adjust) }
     }
@@ -53,6 +53,7 @@ impl OptionRow {
 pub struct OptionsMenu {
     selected: usize,
     original: OptionsMenuValues,
+    /// What the user has picked, [without its consequences](OptionsMenuValues::with_consequences).
     draft: OptionsMenuValues,
 }
 
@@ -68,7 +69,7 @@ impl OptionsMenu {
 
     /// Returns the rows of the menu, each with the heading of its group.
     pub fn rows(&self) -> Vec<(&'static str, OptionRow)> {
-        let draft = &self.draft;
+        let draft = &self.draft.with_consequences();
         let groups = [
             ("Cluster", cluster_rows(draft.cluster, &draft.protocol)),
             ("Reconfiguration", reconfiguration_rows(draft)),
@@ -92,7 +93,9 @@ impl OptionsMenu {
                 self.adjust_selected_option(CycleDirection::Previous);
             }
             Some(AppCommand::Move(Move::Confirm)) => {
-                return Ok(Some(AppCommand::ApplyOptions(Box::new(self.draft.clone()))));
+                return Ok(Some(AppCommand::ApplyOptions(Box::new(
+                    self.draft.with_consequences(),
+                ))));
             }
             _ => return Err(InputError::OverlayIsOpen),
         }
@@ -105,7 +108,7 @@ impl OptionsMenu {
 
     pub(super) fn selected_setting_explanation(&self) -> Vec<String> {
         let mut sentences = vec![self.selected_row().help];
-        if self.draft.differs_in_cluster_or_quorums(&self.original) {
+        if self.draft.with_consequences().differs_in_cluster_or_quorums(&self.original) {
             let effect = if self.original.is_timed {
                 "<kbd>Enter</kbd> starts afresh, because a timed run can't be replayed. The original is kept."
             } else {
@@ -126,16 +129,7 @@ impl OptionsMenu {
     }
 
     fn adjust_selected_option(&mut self, direction: CycleDirection) {
-        let row = self.selected_row();
-        (row.adjust)(&mut self.draft, direction);
-        if self.draft.cluster.is_colocated {
-            self.draft.reconfiguration = None;
-        }
-        let (protocol, acceptors) = (&mut self.draft.protocol, self.draft.cluster.acceptors);
-        // A quorum size above the number of acceptors reverts to `None`, a majority.
-        for size in [&mut protocol.phase1_quorum, &mut protocol.phase2_quorum] {
-            size.take_if(|size| *size > acceptors.into());
-        }
+        (self.selected_row().adjust)(self, direction);
     }
 }
 
@@ -145,7 +139,7 @@ fn cluster_rows(cluster: Cluster, protocol: &ProtocolOptions) -> Vec<OptionRow> 
             "Acceptors",
             cluster.acceptors,
             describe_quorums(cluster, protocol),
-            role_count_adjuster(|cluster| &mut cluster.acceptors, MAX_ACCEPTORS),
+            acceptor_count_adjuster(),
         ),
         quorum_row(Phase::One, cluster, protocol),
         quorum_row(Phase::Two, cluster, protocol),
@@ -153,33 +147,25 @@ fn cluster_rows(cluster: Cluster, protocol: &ProtocolOptions) -> Vec<OptionRow> 
             "Leaders",
             cluster.leaders,
             "One leader is enough for progress. Tolerating f crashes takes f + 1.",
-            role_count_adjuster(|cluster| &mut cluster.leaders, MAX_PER_OTHER_ROLE),
+            role_count_adjuster(|values| &mut values.cluster.leaders),
         ),
         OptionRow::new(
             "Replicas",
             cluster.replicas,
             "Each replica keeps a copy of the log and of the key-value state.",
-            role_count_adjuster(|cluster| &mut cluster.replicas, MAX_PER_OTHER_ROLE),
+            role_count_adjuster(|values| &mut values.cluster.replicas),
         ),
         OptionRow::new(
             "Clients",
             cluster.clients,
             "Clients take turns submitting commands. In timed mode they run concurrently.",
-            |draft, direction| {
-                adjust_count(&mut draft.cluster.clients, 1, MAX_PER_OTHER_ROLE, direction);
-            },
+            preset_adjuster(|values| &mut values.cluster.clients, 1..=MAX_PER_OTHER_ROLE),
         ),
         OptionRow::new(
             "Colocated roles",
             if cluster.is_colocated { "on" } else { "off" },
             "Each server runs a replica, a leader and an acceptor, which crash together.",
-            |OptionsMenuValues { cluster, .. }, _| {
-                if cluster.is_colocated {
-                    cluster.is_colocated = false;
-                } else {
-                    *cluster = Cluster::new_colocated(cluster.acceptors, cluster.clients);
-                }
-            },
+            |menu, _| menu.draft.cluster.is_colocated ^= true,
         ),
     ]
 }
@@ -191,7 +177,7 @@ fn quorum_row(phase: Phase, cluster: Cluster, protocol: &ProtocolOptions) -> Opt
     };
     let value = size.map_or_else(|| "majority".to_owned(), |size| size.to_string());
     let help = describe_quorums(cluster, protocol);
-    OptionRow::new(label, value, help, move |draft, direction| {
+    OptionRow::new(label, value, help, move |OptionsMenu { draft, .. }, direction| {
         let majority = u32::from(cluster.acceptors / 2 + 1);
         let adjusted = size.unwrap_or(majority).saturating_add_signed(direction.sign().into());
         let size =
@@ -210,7 +196,7 @@ fn reconfiguration_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
             "Standby acceptors",
             options.cluster.standby,
             "Spare acceptors that a reconfiguration can bring in.",
-            |draft, direction| adjust_count(&mut draft.cluster.standby, 0, MAX_STANDBY, direction),
+            preset_adjuster(|values| &mut values.cluster.standby, 0..=MAX_STANDBY),
         ),
         OptionRow::new(
             "Reconfigure",
@@ -229,17 +215,10 @@ fn reconfiguration_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
     rows
 }
 
-/// Selects the next kind of reconfiguration, and adds the standbys that it needs.
-fn adjust_reconfiguration(draft: &mut OptionsMenuValues, direction: CycleDirection) {
+fn adjust_reconfiguration(OptionsMenu { draft, .. }: &mut OptionsMenu, direction: CycleDirection) {
     let changes = MembershipChange::VARIANTS.iter().copied().map(Some);
     let choices: Vec<_> = iter::once(None).chain(changes).collect();
     draft.reconfiguration = wrapping_neighbor(&choices, draft.reconfiguration, direction);
-    let standby = match draft.reconfiguration {
-        Some(MembershipChange::Replace) => 1,
-        Some(MembershipChange::Grow) => 2,
-        Some(MembershipChange::Shrink) | None => 0,
-    };
-    draft.cluster.standby = draft.cluster.standby.max(standby);
 }
 
 fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
@@ -248,7 +227,7 @@ fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
         "Timed mode",
         if options.is_timed { "on" } else { "off" },
         "A virtual clock picks the steps: messages take time, and leaders time out.",
-        |draft, _| draft.is_timed ^= true,
+        |menu, _| menu.draft.is_timed ^= true,
     )];
     rows.extend(delay_and_loss_rows(timing));
     rows.extend(leader_timer_rows(timing));
@@ -256,8 +235,9 @@ fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
         "Seed",
         timing.seed,
         "The same seed gives the same delays and losses.",
-        |OptionsMenuValues { timing, .. }, direction| {
-            timing.seed = timing.seed.saturating_add_signed(direction.sign().into());
+        |menu, direction| {
+            let seed = &mut menu.draft.timing.seed;
+            *seed = seed.saturating_add_signed(direction.sign().into());
         },
     ));
     rows
@@ -269,37 +249,31 @@ fn delay_and_loss_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             "Delay",
             format_millis(timing.delay),
             "The average time that a message takes.",
-            duration_preset_adjuster(|timing| &mut timing.delay, DELAY_PRESETS_MS),
+            duration_preset_adjuster(|values| &mut values.timing.delay, DELAY_PRESETS_MS),
         ),
         OptionRow::new(
             "Jitter",
             format!("± {}%", timing.jitter_percent),
             "Each message's delay varies at random by up to this much.",
-            |draft, direction| {
-                let jitter = &mut draft.timing.jitter_percent;
-                *jitter = jitter.saturating_add_signed(10 * direction.sign()).min(100);
-            },
+            preset_adjuster(|values| &mut values.timing.jitter_percent, (0..=100).step_by(10)),
         ),
         OptionRow::new(
             "Loss",
             format!("{}%", timing.loss_percent),
             "The share of messages that the network drops.",
-            |draft, direction| {
-                let loss = &mut draft.timing.loss_percent;
-                *loss = loss.saturating_add_signed(5 * direction.sign()).min(50);
-            },
+            preset_adjuster(|values| &mut values.timing.loss_percent, (0..=50).step_by(5)),
         ),
         OptionRow::new(
             "Service time",
             format_millis(timing.service_time),
             "The time that a node takes to send or receive one message. A busy node has a queue.",
-            duration_preset_adjuster(|timing| &mut timing.service_time, SERVICE_PRESETS_MS),
+            duration_preset_adjuster(|values| &mut values.timing.service_time, SERVICE_PRESETS_MS),
         ),
         OptionRow::new(
             "Disk write",
             format_millis(timing.disk_delay),
             "The time that an acceptor waits for its disk before it promises or accepts.",
-            duration_preset_adjuster(|timing| &mut timing.disk_delay, DISK_PRESETS_MS),
+            duration_preset_adjuster(|values| &mut values.timing.disk_delay, DISK_PRESETS_MS),
         ),
     ]
 }
@@ -311,8 +285,9 @@ fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             timing.back_off.label(),
             "A preempted leader retries at once, after a fixed timeout, or after one that doubles \
              with each preemption (AIMD).",
-            |OptionsMenuValues { timing, .. }, direction| {
-                timing.back_off = wrapping_neighbor(BackOff::VARIANTS, timing.back_off, direction);
+            |menu, direction| {
+                let back_off = &mut menu.draft.timing.back_off;
+                *back_off = wrapping_neighbor(BackOff::VARIANTS, *back_off, direction);
             },
         ),
         OptionRow::new(
@@ -320,14 +295,14 @@ fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             format_millis(timing.timeout),
             "A leader starts an election after this much silence. A short timeout preempts \
              healthy leaders; a long one delays failover.",
-            duration_preset_adjuster(|timing| &mut timing.timeout, TIMEOUT_PRESETS_MS),
+            duration_preset_adjuster(|values| &mut values.timing.timeout, TIMEOUT_PRESETS_MS),
         ),
         OptionRow::new(
             "Ping every",
             format_millis(timing.ping_interval),
             "The time between a passive leader's pings to its rival. The timeout should cover \
              several, so that a lost ping doesn't start an election.",
-            duration_preset_adjuster(|timing| &mut timing.ping_interval, PING_PRESETS_MS),
+            duration_preset_adjuster(|values| &mut values.timing.ping_interval, PING_PRESETS_MS),
         ),
     ]
 }
@@ -337,7 +312,7 @@ fn outcome_row(shows_outcome: bool) -> OptionRow {
         "Outcome of next step",
         if shows_outcome { "shown" } else { "hidden" },
         "Hide the outcome to let a class predict it.",
-        |draft, _| draft.shows_outcome ^= true,
+        |menu, _| menu.draft.shows_outcome ^= true,
     )
 }
 
@@ -346,16 +321,16 @@ fn protocol_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
         "window",
         protocol.window,
         "A replica proposes at most this many slots beyond those it has performed.",
-        |draft, direction| {
-            let window = &mut draft.protocol.window;
+        |menu, direction| {
+            let window = &mut menu.draft.protocol.window;
             *window = window.saturating_add_signed(direction.sign().into()).max(1);
         },
     );
     let variants = ProtocolOption::selectable_during_run().filter_map(|option| {
         let current = option.value_in(protocol)?;
-        let adjust = move |draft: &mut OptionsMenuValues, direction| {
+        let adjust = move |menu: &mut OptionsMenu, direction| {
             let values: Vec<_> = option.values().collect();
-            wrapping_neighbor(&values, current, direction).apply_to(&mut draft.protocol);
+            wrapping_neighbor(&values, current, direction).apply_to(&mut menu.draft.protocol);
         };
         Some(OptionRow::new(option.name, current, option.help(), adjust))
     });
@@ -371,49 +346,57 @@ fn stable_storage_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
         } else {
             format!("In correct Paxos, {}.", field.durability_rule())
         };
-        OptionRow::new(field.name(), value, help, move |draft, _| {
+        OptionRow::new(field.name(), value, help, move |OptionsMenu { draft, .. }, _| {
             draft.protocol.stable = &draft.protocol.stable ^ &[field].into();
         })
     };
     StableField::ALL.iter().copied().map(row).collect()
 }
 
-/// Returns a function that adjusts the number of processes in one role. With colocated roles, it
-/// adjusts the replicas, leaders and acceptors together.
-fn role_count_adjuster(
-    count: fn(&mut Cluster) -> &mut u8,
-    max: u8,
-) -> impl Fn(&mut OptionsMenuValues, CycleDirection) {
-    move |OptionsMenuValues { cluster, .. }, direction| {
-        if cluster.is_colocated {
-            adjust_count(&mut cluster.acceptors, 1, MAX_PER_OTHER_ROLE, direction);
-            *cluster = Cluster::new_colocated(cluster.acceptors, cluster.clients);
-        } else {
-            adjust_count(count(cluster), 1, max, direction);
+/// Returns the field of one option.
+type OptionField<T> = fn(&mut OptionsMenuValues) -> &mut T;
+
+/// Returns a function that moves `field` to the next higher or lower of `presets`, if any. The
+/// value that the menu was opened with counts as a preset, so that there is a way back to it.
+fn preset_adjuster<T: Copy + Ord>(
+    field: OptionField<T>,
+    presets: impl Iterator<Item = T> + Clone,
+) -> impl Fn(&mut OptionsMenu, CycleDirection) {
+    move |menu, direction| {
+        let original = *field(&mut menu.original.clone());
+        let shown = *field(&mut menu.draft.with_consequences());
+        let presets = presets.clone().chain([original]);
+        let next = match direction {
+            CycleDirection::Previous => presets.filter(|preset| *preset < shown).max(),
+            CycleDirection::Next => presets.filter(|preset| *preset > shown).min(),
+        };
+        if let Some(next) = next {
+            *field(&mut menu.draft) = next;
         }
     }
 }
 
-/// Returns a function that moves a duration to the next higher or lower of `presets_ms`, if any.
 fn duration_preset_adjuster(
-    duration: fn(&mut TimingSettings) -> &mut Duration,
+    field: OptionField<Duration>,
     presets_ms: &'static [u64],
-) -> impl Fn(&mut OptionsMenuValues, CycleDirection) {
-    move |draft, direction| {
-        let duration = duration(&mut draft.timing);
-        let mut presets = presets_ms.iter().copied().map(Duration::from_millis);
-        let next = match direction {
-            CycleDirection::Previous => presets.rfind(|preset| preset < duration),
-            CycleDirection::Next => presets.find(|preset| preset > duration),
-        };
-        *duration = next.unwrap_or(*duration);
-    }
+) -> impl Fn(&mut OptionsMenu, CycleDirection) {
+    preset_adjuster(field, presets_ms.iter().copied().map(Duration::from_millis))
 }
 
-/// Adds or subtracts one. A count that is already above `max` can only shrink.
-fn adjust_count(count: &mut u8, min: u8, max: u8, direction: CycleDirection) {
-    let adjusted = count.saturating_add_signed(direction.sign());
-    *count = adjusted.clamp(min, max.max(*count));
+fn acceptor_count_adjuster() -> impl Fn(&mut OptionsMenu, CycleDirection) {
+    preset_adjuster(|values| &mut values.cluster.acceptors, 1..=MAX_ACCEPTORS)
+}
+
+/// Returns a function that adjusts the number of leaders or replicas. With colocated roles, that
+/// follows from the number of acceptors.
+fn role_count_adjuster(count: OptionField<u8>) -> impl Fn(&mut OptionsMenu, CycleDirection) {
+    move |menu, direction| {
+        if menu.draft.cluster.is_colocated {
+            acceptor_count_adjuster()(menu, direction);
+        } else {
+            preset_adjuster(count, 1..=MAX_PER_OTHER_ROLE)(menu, direction);
+        }
+    }
 }
 
 fn format_millis(duration: Duration) -> String {

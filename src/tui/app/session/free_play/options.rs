@@ -18,7 +18,7 @@ pub(crate) fn toggle_timed_mode(play: &mut FreePlay) -> Result<bool, InputError>
 }
 
 pub(crate) fn menu_values(play: &FreePlay, shows_outcome: bool) -> OptionsMenuValues {
-    OptionsMenuValues { shows_outcome, ..settings_of(play, play.run()) }
+    OptionsMenuValues { shows_outcome, ..settings_of(play, play.run()) }.with_consequences()
 }
 
 /// Returns the settings after the steps that Space would replay. Going back to before a bug was

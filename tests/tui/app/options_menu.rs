@@ -1,0 +1,106 @@
+//! The options menu (`o`) edits a draft, and what is changed back is not changed.
+
+use std::time::Duration;
+
+use paxoscope::engine::protocol::{Cluster, ProtocolOptions};
+use paxoscope::engine::sim::{Setup, TimingSettings};
+use paxoscope::engine::timeline::RunTree;
+use paxoscope::tui::app::{ClickTarget, Overlay};
+use proptest::collection::vec;
+use proptest::prelude::*;
+use proptest::sample::select;
+
+use crate::common::screen::Tui;
+use crate::common::strategies::cases;
+use crate::tui::fixtures::{Opener, sandbox_after, slide};
+
+/// A run whose settings the menu could not have made, as from a file or from flags.
+fn unusual_run() -> Tui {
+    let cluster = Cluster { acceptors: 11, leaders: 7, standby: 1, ..Cluster::default() };
+    let options = ProtocolOptions {
+        phase1_quorum: Some(11),
+        phase2_quorum: Some(6),
+        ..ProtocolOptions::default()
+    };
+    let mut run = RunTree::new(Setup::new(cluster, options)).unwrap();
+    let timing = TimingSettings {
+        delay: Duration::from_millis(75),
+        jitter_percent: 95,
+        loss_percent: 62,
+        ..TimingSettings::default()
+    };
+    run.set_timing(Some(timing)).unwrap();
+    run.apply_line("elect L0").unwrap();
+    Tui::run(&run)
+}
+
+const OPENERS: &[Opener] = &[
+    || sandbox_after("elect L0"),
+    || Tui::sandbox(Cluster::new_colocated(3, 1)),
+    || slide(20, 1),
+    unusual_run,
+];
+
+fn values(tui: &Tui) -> Vec<String> {
+    let Some(Overlay::Options(menu)) = tui.app.overlay() else { panic!("{}", tui.text()) };
+    menu.rows().into_iter().map(|(_, row)| format!("{}: {}", row.label, row.value)).collect()
+}
+
+/// Presses `key` in `row` up to `count` times, and then the opposite key once for each press that
+/// changed anything.
+fn change_and_change_back(tui: &mut Tui, row: usize, key: &str, count: usize) {
+    tui.click(&ClickTarget::Row(row));
+    let changes = (0..count).filter(|_| values(tui) != values(tui.press(key))).count();
+    tui.repeat(if key == "left" { "right" } else { "left" }, changes);
+}
+
+#[test]
+fn enter_does_nothing_after_any_row_is_changed_and_changed_back() {
+    for open in OPENERS {
+        let mut tui = open();
+        let (screen, saves) = (tui.text(), tui.save_count());
+        let original = values(tui.press("o"));
+        for row in 0..original.len() {
+            for (key, count) in [("left", 1), ("left", 4), ("right", 1), ("right", 4)] {
+                change_and_change_back(&mut tui, row, key, count);
+                assert_eq!(values(&tui), original, "{key} in row {row}");
+            }
+        }
+        assert_eq!(tui.press("enter").text(), screen);
+        assert_eq!((tui.session_count(), tui.save_count()), (1, saves));
+    }
+}
+
+#[test]
+fn showing_the_outcome_of_steps_does_not_leave_a_slide() {
+    let mut tui = slide(20, 1);
+    let row = values(tui.press("o")).iter().position(|row| row.starts_with("Outcome"));
+    tui.click(&ClickTarget::Row(row.unwrap())).press("right enter");
+    assert!(!tui.is_in_experiment());
+    assert!(values(tui.press("o")).contains(&"Outcome of next step: shown".to_owned()));
+}
+
+/// A row that describes the cluster, a direction and a count. These rows affect each other.
+fn cluster_edit() -> impl Strategy<Value = (usize, &'static str, usize)> {
+    (0..9_usize, select(&["left", "right"][..]), 1..4_usize)
+}
+
+proptest! {
+    #![proptest_config(cases(300))]
+
+    #[test]
+    fn changing_a_row_back_restores_every_row_whatever_was_changed_before(
+        open in select(OPENERS),
+        earlier_edits in vec(cluster_edit(), 0..5),
+        (row, key, count) in cluster_edit(),
+    ) {
+        let mut tui = open();
+        tui.press("o");
+        for (row, key, count) in earlier_edits {
+            tui.click(&ClickTarget::Row(row)).repeat(key, count);
+        }
+        let before = values(&tui);
+        change_and_change_back(&mut tui, row, key, count);
+        prop_assert_eq!(values(&tui), before);
+    }
+}
