@@ -334,3 +334,11 @@ fn every_slide_offers_the_what_if_key() {
         tui.shows("[o] what if").press(">");
     }
 }
+
+#[test]
+fn jump_list_keeps_its_selection_until_the_filter_changes() {
+    let mut tui = Tui::lesson(&lesson("slides"));
+    tui.enter("j", "20");
+    assert_eq!(tui.press("j space left home enter").frame().page, 20);
+    assert_eq!(tui.press("j 2 down left right enter").frame().page, 20);
+}

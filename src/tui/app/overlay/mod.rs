@@ -140,7 +140,7 @@ impl Overlay {
     /// Applies `edit` to the line that is being typed, if there is one.
     fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
         match self {
-            Self::Picker(picker) => picker.edit_input(edit),
+            Self::Picker(picker) => _ = picker.edit_input(edit),
             Self::CommandLine(line) => line.edit_input(edit),
             _ => {}
         }

@@ -310,8 +310,7 @@ impl Picker {
         if let Some(shortcut) = self.shortcuts().iter().find(|hint| hint.key == key) {
             return Ok(Some(shortcut.command.clone()));
         }
-        if self.filter.as_mut().is_some_and(|filter| filter.handle_key(key)) {
-            self.apply_filter();
+        if self.edit_input(|filter| filter.handle_key(key)) == Some(true) {
             return Ok(None);
         }
         let len = self.visible_indices().len();
@@ -359,11 +358,17 @@ impl Picker {
         self.selected = self.visible_indices().partition_point(|&other| other < index);
     }
 
-    pub(super) fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
-        if let Some(filter) = &mut self.filter {
-            edit(filter);
+    /// Calls `edit` with the filter, if there is one, and selects the best match if its text has
+    /// changed. A leading space doesn't count.
+    pub(super) fn edit_input<T>(&mut self, edit: impl FnOnce(&mut TextInput) -> T) -> Option<T> {
+        let filter = self.filter.as_mut()?;
+        let old_query = filter.text().trim_start().to_owned();
+        let result = edit(filter);
+        let query = filter.text().trim_start().to_owned();
+        if query != old_query {
+            self.apply_filter(&query);
         }
-        self.apply_filter();
+        Some(result)
     }
 
     /// Returns the indices of the entries to list for `query`: first the direct matches in list
@@ -381,10 +386,7 @@ impl Picker {
         matches.into_iter().map(|found| found.index).collect()
     }
 
-    fn apply_filter(&mut self) {
-        let Some(query) = self.filter.as_ref().map(TextInput::text) else {
-            return;
-        };
+    fn apply_filter(&mut self, query: &str) {
         // Remove the entry that `entry_from_typed_text` made for the previous text. It has no
         // document.
         self.entries.truncate(self.documents.len());
