@@ -419,7 +419,10 @@ impl Tab {
             self.response.download = Some(Download { name, text });
             return Err("This run is too long for a link, so it was downloaded as a file.".into());
         };
-        let notice = "Copied a link to this step.";
+        let notice = match link {
+            Link::Lesson { .. } => "Copied a link to this page.",
+            Link::Sandbox | Link::TimedSandbox | Link::File(_) => "Copied a link to this step.",
+        };
         self.response.link = Some(SharedLink { fragment, notice });
         Ok(())
     }
