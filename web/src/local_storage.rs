@@ -73,8 +73,8 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
 
 /// What this tab knows of local storage.
 ///
-/// Tabs never merge their work. Each tab saves its runs under keys that begin with its own id.
-/// Lesson progress that another tab saves replaces this tab's progress.
+/// Tabs never merge their work. If another tab writes a run that is open here, this tab goes on
+/// under a new name. Lesson progress that another tab saves replaces this tab's progress.
 #[derive(Default)]
 pub(crate) struct LocalStorage {
     entries: Entries,
@@ -87,10 +87,10 @@ impl LocalStorage {
         Self { entries, keys_written_here: BTreeSet::new() }
     }
 
-    /// Returns the text of the run `name`, and whether this tab wrote it.
-    pub(crate) fn saved_run(&self, name: &str) -> Option<(&str, bool)> {
+    /// Returns the text of the run `name`.
+    pub(crate) fn saved_run(&self, name: &str) -> Option<&str> {
         let key = storage_key(&SaveFileKey::Run(name.to_owned()));
-        Some((self.entries.get(&key)?, self.keys_written_here.contains(&key)))
+        self.entries.get(&key).map(String::as_str)
     }
 
     /// Takes note of an entry that another tab has written, and returns the work in it.

@@ -10,8 +10,8 @@ use std::time::Duration;
 use paxoscope::engine::syntax::{Lesson, is_lesson_source};
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::tui::app::{
-    App, AppCommand, ClickTarget, ContentLibrary, Effect, InputDevice, KeyHint, LaunchSettings,
-    SaveData, SaveFileKey, Session,
+    App, ClickTarget, ContentLibrary, Effect, InputDevice, LaunchSettings, SaveData, SaveFileKey,
+    Session,
 };
 use serde::Serialize;
 
@@ -70,7 +70,6 @@ pub struct Tab {
     /// Whether the latest input led to another step of the run, rather than to a hint or a menu.
     has_just_stepped: bool,
     storage: LocalStorage,
-    last_opened_run: Option<SaveFileKey>,
     history_entry: HistoryEntry,
     /// The response to the event that is being handled.
     response: Response,
@@ -84,7 +83,6 @@ impl Default for Tab {
             click_targets: Vec::new(),
             has_just_stepped: false,
             storage: LocalStorage::default(),
-            last_opened_run: None,
             history_entry: HistoryEntry::default(),
             response: Response::default(),
         }
@@ -103,9 +101,6 @@ impl Tab {
         match self.dispatch(event) {
             Ok(effects) => self.perform(effects),
             Err(error) => self.app.notify(error.to_string()),
-        }
-        if self.app.session().is_none() {
-            self.last_opened_run = None;
         }
         let has_opened_file = is_open_file_event && !self.app.did_last_operation_fail();
         let history =
@@ -185,7 +180,11 @@ impl Tab {
 
     /// Brings the current history entry up to date, and returns the change, if there is one.
     fn update_history_entry(&mut self, is_key_or_click: bool) -> Option<HistoryUpdate> {
-        let open_work = self.storage_key_for_reload();
+        // A run that goes on under a new name is not stored until it changes. Until then, a reload
+        // opens the run that it came from.
+        let earlier_work =
+            self.history_entry.open_work.clone().filter(|_| self.app.session().is_some());
+        let open_work = self.storage_key_for_reload().or(earlier_work);
         // A link such as `#slides/13` stays in the address until the user does something. It then
         // becomes `#slides`, so that a bookmark resumes where they left off.
         let fragment = if is_key_or_click && open_work.is_some() {
@@ -201,15 +200,11 @@ impl Tab {
         Some(HistoryUpdate::Replace(entry))
     }
 
-    /// Returns the key of the work to reopen if the user reloads the tab.
+    /// Returns the key of the work to reopen if the user reloads the tab, if that work is stored.
     fn storage_key_for_reload(&self) -> Option<String> {
         let work = self.app.workspace().current_save_file_key()?;
         match work {
-            // Another tab's run opens as a copy, which is not stored until it changes. Until then,
-            // a reload opens the original.
-            SaveFileKey::Run(name) if self.storage.saved_run(name).is_none() => {
-                self.last_opened_run.as_ref().map(local_storage::storage_key)
-            }
+            SaveFileKey::Run(name) if self.storage.saved_run(name).is_none() => None,
             SaveFileKey::Run(_) | SaveFileKey::LessonProgress(_) => {
                 Some(local_storage::storage_key(work))
             }
@@ -225,7 +220,14 @@ impl Tab {
                 return Ok(target.map_or_else(Vec::new, |target| self.app.handle_click(target)));
             }
             Event::Navigate(entry) => return self.navigate(entry),
-            Event::OpenFile { name, text } => return Ok(self.open_file(&name, &text)),
+            Event::OpenFile { name, text } => {
+                let mut effects = self.open_file(&name, &text);
+                if !self.app.did_last_operation_fail() {
+                    // A reload can't read the file again.
+                    effects.extend(self.app.save_even_if_unchanged());
+                }
+                return Ok(effects);
+            }
             Event::TabHidden => return Ok(self.app.take_effects_to_save_now()),
             Event::Tick => {}
             Event::Resize(layout) => self.resize(layout),
@@ -240,6 +242,9 @@ impl Tab {
                 }
             }
             Event::StoredByOtherTab { key, text } => {
+                if let Some(SaveFileKey::Run(name)) = local_storage::parse_storage_key(&key) {
+                    self.app.stop_saving_to_run_file(&name);
+                }
                 if let Some(data) = self.storage.record_external_write(key, text) {
                     self.app.receive_other_windows_data(&data);
                 }
@@ -335,28 +340,22 @@ impl Tab {
         }
     }
 
-    /// Opens the run `name`, or a copy if another tab saved it. Returns `None` for an unknown name.
+    /// Opens the run `name`. Returns `None` for an unknown name.
     fn open_saved_run(&mut self, name: &str) -> Option<Vec<Effect>> {
-        let (text, has_exclusive_access) = self.storage.saved_run(name)?;
-        self.last_opened_run = Some(SaveFileKey::Run(name.to_owned()));
-        Some(self.app.open_saved_run(name, text, has_exclusive_access))
+        // No lock is needed, because this tab is told if another one writes the run.
+        let has_exclusive_access = true;
+        Some(self.app.open_saved_run(name, self.storage.saved_run(name)?, has_exclusive_access))
     }
 
     fn go_home(&mut self) {
         let effects = self.app.go_home();
         self.perform(effects);
-        self.last_opened_run = None;
     }
 
     fn open_link(&mut self, link: Link) -> EventResult {
         Ok(match link {
             Link::Sandbox => self.app.open(Session::default_sandbox()),
-            Link::TimedSandbox => {
-                let mut effects = self.app.open(Session::default_sandbox());
-                let timed_mode_key = KeyHint::new(AppCommand::Timed).key;
-                effects.extend(self.app.handle_key(timed_mode_key));
-                effects
-            }
+            Link::TimedSandbox => self.app.open_timed_sandbox(),
             Link::Lesson { id, page } => self.open_lesson(&id, page)?,
             Link::File(text) => self.open_file("link", &text),
         })
@@ -387,7 +386,6 @@ impl Tab {
         if self.app.did_last_operation_fail() {
             return effects;
         }
-        self.last_opened_run = None;
         if is_lesson_source(text)
             && let Ok(lesson) = Lesson::parse(name, text)
         {

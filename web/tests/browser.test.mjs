@@ -317,6 +317,68 @@ test("a failed save is reported until saving works again", async () => {
   assert.doesNotMatch(await gridText(page), /not saved/)
 })
 
+const storedRunKeys = page => page.evaluate(() => Object.keys(localStorage).filter(key => key.includes("/run/")))
+
+// Uses up the storage to its last character, as another page of the same site might.
+function fillStorage() {
+  let filler = ""
+  for (let length = 1 << 23; length > 0; length >>= 1) {
+    try {
+      localStorage.setItem("filler", filler + "x".repeat(length))
+      filler += "x".repeat(length)
+    } catch {}
+  }
+}
+
+test("with full storage, a deleted run stays deleted and makes room for an answer", async () => {
+  const page = await open("#sandbox", { ...DESKTOP, reducedMotion: "reduce" })
+  await press(page, ">", ">", "c", "A", "2", "q")
+  assert.equal((await storedRunKeys(page)).length, 1)
+  await page.evaluate(fillStorage)
+  // This run is too long to fit even after the other one is deleted.
+  await press(page, "z", ..."> > > > > > > >".split(" "))
+  await waitForText(page, "not saved")
+  await press(page, "q", "5", "A", "2", " ", "c", "r", "a", "s", "h", "Delete", "y", "Escape")
+  await page.goto(`${site.url}#roles/5`)
+  await waitForText(page, "5 of")
+  await press(page, "2")
+  await page.reload()
+  await waitForText(page, "5 of")
+  await press(page, "End")
+  await waitForText(page, "at the first try")
+  assert.deepEqual(await storedRunKeys(page), [])
+})
+
+test("a tab keeps its steps when another tab continues the same run", async () => {
+  const first = await open("#sandbox")
+  await press(first, "Space")
+  const second = await first.context().newPage()
+  await second.goto(site.url)
+  await waitForText(second, "resume at step 1")
+  await press(second, "2", "c", "A", "1")
+  await first.waitForFunction(() => Object.values(localStorage).join().includes("crash A1"))
+  await press(first, "c", "A", "2")
+  for (const [page, text] of [[first, "A2 crashes"], [second, "A1 crashes"]]) {
+    await page.reload()
+    await waitForText(page, text)
+  }
+  assert.equal((await storedRunKeys(first)).length, 2)
+})
+
+test("phone: pasted actions arrive once, and line by line", async () => {
+  const page = await open("#sandbox", PHONE)
+  await page.context().grantPermissions(["clipboard-write"])
+  for (const [keys, text, line] of [
+    [[], "crash A0", "crash A0"],
+    [["Escape", ":"], "elect L0\ndeliver all", "elect L0; deliver all"],
+    [["Home"], "crash A0; ", "crash A0; elect L0; deliver all"],
+  ]) {
+    await page.evaluate(text => navigator.clipboard.writeText(text), text)
+    await press(page, ...keys, "ControlOrMeta+v")
+    assert.equal(await page.inputValue("#input"), line)
+  }
+})
+
 for (const [name, device] of Object.entries({ phone: PHONE, "phone-landscape": PHONE_LANDSCAPE })) {
   test(`${name}: a lesson file is opened and solved by tapping, with the toolbar on screen`, async () => {
     const page = await open("", device)

@@ -270,6 +270,9 @@ fn two_tabs_save_one_run_under_their_own_keys() {
     first.press("space");
     let mut second = first.reload();
     second.press("c A 1");
+    let key = second.entry().open_work.clone().unwrap();
+    first.send(Event::StoredByOtherTab { text: browser.stored(&key), key });
+    assert_eq!(first.reload().step_number(), 2);
     first.press("c A 2 space");
     for (tab, step) in [(first, "crash A2"), (second, "crash A1")] {
         let run = browser.stored(tab.entry().open_work.as_ref().unwrap());
@@ -308,6 +311,59 @@ fn unchanged_run_survives_two_reloads_without_being_copied() {
     tab.press("space space");
     assert_eq!(tab.reload().reload().step_number(), 2);
     assert_eq!(browser.storage.borrow().len(), 1);
+}
+
+#[test]
+fn reloads_add_no_saved_run() {
+    for (link, keys) in [("#sandbox", "space"), ("#timed", "space"), ("#sandbox", "t space z t")] {
+        let browser = Browser::default();
+        let mut tab = browser.open(link);
+        for _ in 0..3 {
+            tab.press(keys);
+            let steps = tab.step_number();
+            tab = tab.reload();
+            assert_eq!(tab.step_number(), steps);
+        }
+        assert_eq!(browser.storage.borrow().len(), 1, "{link} {keys}");
+    }
+}
+
+#[test]
+fn visiting_a_sandbox_saves_nothing() {
+    let browser = Browser::default();
+    browser.open("#sandbox").send(Event::TabHidden);
+    browser.open("#timed").send(Event::TabHidden);
+    assert!(browser.storage.borrow().is_empty());
+    assert!(browser.open("#timed").reload().text().contains("Timed mode is on."));
+}
+
+#[test]
+fn run_from_a_file_survives_a_reload() {
+    let browser = Browser::default();
+    let mut tab = browser.open("");
+    let text = r#"(format: 2, actions: ["elect L0", "crash A0"], at: (run: 0, step: 2))"#;
+    tab.send(Event::OpenFile { name: "run.ron".to_owned(), text: text.to_owned() });
+    assert_eq!(tab.reload().reload().step_number(), 2);
+    assert_eq!(browser.storage.borrow().len(), 1);
+}
+
+#[test]
+fn share_says_whether_its_link_leads_to_a_page_or_a_step() {
+    for (link, place) in [("#slides/2", "page"), ("#sandbox", "step")] {
+        let mut tab = Browser::default().open(link);
+        tab.press("space space");
+        tab.send(Event::Share);
+        assert_eq!(tab.response.link.unwrap().notice, format!("Copied a link to this {place}."));
+    }
+}
+
+#[test]
+fn undone_crash_stays_undone_in_a_shared_run() {
+    let mut sender = Browser::default().open("#sandbox");
+    sender.press("space space space c A 1 left");
+    let mut receiver = Browser::default().open(&sender.share());
+    receiver.press("space");
+    assert!(!receiver.grid().contains("CRASHED"), "{}", receiver.grid());
 }
 
 #[test]

@@ -433,6 +433,18 @@ impl App {
         self.handle_input(|app| Ok(app.close_all_and_open(session)))
     }
 
+    /// Like [`Self::open`], for a new sandbox in timed mode.
+    #[must_use]
+    pub fn open_timed_sandbox(&mut self) -> Vec<Effect> {
+        self.handle_input(|app| {
+            // The mode is set before the sandbox opens, so that it doesn't count as work to save.
+            let mut sandbox = Session::default_sandbox();
+            let follow_up = sandbox.change_free_play(autoplay::toggle_timed_mode)?;
+            app.close_all_and_open(sandbox);
+            Ok(follow_up)
+        })
+    }
+
     /// Opens `text`, the saved run `file_stem`, in response to [`Effect::OpenSavedRun`].
     ///
     /// `has_exclusive_access` means that no other window can write the file. If it is `false`, or
@@ -507,6 +519,20 @@ impl App {
     pub fn take_effects_to_save_now(&mut self) -> Vec<Effect> {
         self.workspace.save_if_changed();
         self.workspace.take_effects()
+    }
+
+    /// Returns the effects that save the session on screen. Normally, an unchanged run is not
+    /// saved.
+    #[must_use]
+    pub fn save_even_if_unchanged(&mut self) -> Vec<Effect> {
+        self.workspace.mark_unsaved();
+        self.take_effects_to_save_now()
+    }
+
+    /// Leaves the saved run `file_stem` to another window, which has written it. If that run is
+    /// open here, its changes are saved to a new file from now on.
+    pub fn stop_saving_to_run_file(&mut self, file_stem: &str) {
+        self.workspace.stop_saving_to_run_file(file_stem);
     }
 
     /// Asks the user whether [`Effect::WriteFile`] may replace the run in the file `path`.

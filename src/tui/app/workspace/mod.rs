@@ -239,6 +239,17 @@ impl Workspace {
         }
     }
 
+    pub(super) fn stop_saving_to_run_file(&mut self, file_stem: &str) {
+        let file = SaveFileKey::Run(file_stem.to_owned());
+        for session in self.sessions.iter_mut().filter(|session| session.file() == Some(&file)) {
+            session.set_file(self.autosaver.new_run_file());
+        }
+    }
+
+    pub(super) fn mark_unsaved(&mut self) {
+        self.autosaver.mark_unsaved();
+    }
+
     fn mark_saved(&mut self) {
         if let Some(session) = self.sessions.last() {
             self.autosaver.mark_saved(session);
