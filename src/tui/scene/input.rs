@@ -12,7 +12,7 @@ use crate::lesson::LessonFrame;
 
 /// A state of a run, and what the user is doing with it.
 #[derive(Clone)]
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct SceneInput<'a> {
     /// The run, positioned at the state to show.
     pub run: &'a RunTree,
