@@ -229,10 +229,13 @@ impl RunTree {
         };
         let was_undone = self.undone_change == Some(node);
         self.jump(node);
-        if was_undone {
-            // A change may begin with the step that would have come anyway, such as an election.
-            // The rest of the change stays undone.
-            self.undone_change = self.redo_node().filter(|&next| self.continues_undo_group(next));
+        // A change may begin with a step that would have come anyway, such as an election. That
+        // step leaves the change, and the rest stays undone.
+        if was_undone
+            && let Some(rest) = self.redo_node().filter(|&next| self.continues_undo_group(next))
+        {
+            self.nodes[node].undo_position = UndoGroupPosition::Ungrouped;
+            self.undone_change = Some(rest);
         }
         true
     }

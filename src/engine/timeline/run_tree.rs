@@ -68,7 +68,7 @@ pub struct RunTree {
     pub(super) captions: IndexMap<NodeId, String, FxBuildHasher>,
     /// The first step of the change that was undone last, as long as it is ahead.
     pub(super) undone_change: Option<NodeId>,
-    /// The timing that was set last, until a step uses it.
+    /// The timing for a new step, if it may differ from that of the steps around it.
     pub(super) unused_timing: Option<UnusedTiming>,
     /// Counts the changes to the captions and to `unused_timing`.
     pub(super) edit_count: u64,
@@ -433,7 +433,7 @@ impl RunTree {
     }
 
     /// Ends the current branch at the current state, so that [`Self::forward`] does nothing. The
-    /// steps that were ahead remain in the tree.
+    /// steps that were ahead remain in the tree, and the [clock](Self::clock) stays as it is.
     pub fn clear_redo(&mut self) {
         let clock = self.shared_clock().cloned();
         self.nodes.clear_redo();

@@ -230,10 +230,15 @@ proptest! {
         open in opener(),
         inputs in inputs(),
         what_if_before_undo in any::<bool>(),
-        detour in 0..5,
+        starts_with_next_step in any::<bool>(),
+        detour in 0..6,
     ) {
         let mut tui = after(open, &inputs);
-        tui.apply(UNIQUE_FAULT);
+        let next = tui.app.session().unwrap().scene_input().next_action;
+        match next.filter(|_| starts_with_next_step).map(|next| format_action(next, tui.world())) {
+            Some(next) => tui.enter(":", &format!("{next}; {UNIQUE_FAULT}")),
+            None => tui.apply(UNIQUE_FAULT),
+        };
         if what_if_before_undo {
             send(&mut tui, &Input::Keys(WHAT_IFS[0]));
         }
@@ -249,6 +254,7 @@ proptest! {
                 tui = Tui::of(Session::from_scenario_text("run.ron", &file).unwrap().0);
             }
             3 => _ = tui.press("home").repeat("space", steps),
+            4 => _ = tui.press("space left"),
             _ => _ = tui.press("z").repeat("space", steps),
         }
         prop_assert!(!has_fault(tui.repeat("space", 3)), "{}", tui.text());

@@ -73,8 +73,9 @@ impl Stepper {
     ) -> Result<(), InputError> {
         let is_scheduled = self.next_action() == Some(action);
         let time = if is_scheduled { Some(self.scheduler.due_time()) } else { now };
-        self.has_started_branch = false;
+        let old_end = self.last_step_ahead();
         self.record(action, time)?;
+        self.has_started_branch = self.has_replaced(old_end);
         self.settle();
         Ok(())
     }
@@ -86,11 +87,11 @@ impl Stepper {
         plan: &Plan,
         now: Option<Duration>,
     ) -> Result<(), InputError> {
-        let step_before = self.run.step_number();
-        self.has_started_branch = false;
+        let (step_before, old_end) = (self.run.step_number(), self.last_step_ahead());
         let mut result =
             plan.immediate.iter().try_for_each(|action| self.record_action_of_plan(action, now));
         self.run.group_steps_since(step_before);
+        self.has_started_branch = self.has_replaced(old_end);
 
         // Steps are queued by taking them and then rewinding. That way they are saved with the run.
         let position = self.run.current_node_id();
@@ -127,6 +128,16 @@ impl Stepper {
         Ok(remaining_steps)
     }
 
+    fn last_step_ahead(&self) -> Option<NodeId> {
+        (self.run.steps_ahead() > 0).then(|| self.run.branch_end())
+    }
+
+    /// Returns `true` if the branch now ends here, and no longer at the former `last_step_ahead`.
+    fn has_replaced(&self, last_step_ahead: Option<NodeId>) -> bool {
+        let current = self.run.current_node_id();
+        self.run.steps_ahead() == 0 && last_step_ahead.is_some_and(|end| end != current)
+    }
+
     /// Makes the current state one at which undo and redo stop, and picks its next step.
     fn settle(&mut self) {
         self.run.split_undo_group();
@@ -137,9 +148,7 @@ impl Stepper {
     /// past. If it is the step ahead, it keeps its recorded time.
     fn record(&mut self, action: &Action, time: Option<Duration>) -> Result<(), InputError> {
         if !self.run.replay_if_ahead(action) {
-            let has_steps_ahead = self.run.steps_ahead() > 0;
             self.run.apply_at_time(time.unwrap_or_default(), action.clone())?;
-            self.has_started_branch |= has_steps_ahead;
         }
         // The step may be shared with an older branch, whose undo group must not go on from it.
         self.run.split_undo_group();
