@@ -72,6 +72,15 @@ fn enter_does_nothing_after_any_row_is_changed_and_changed_back() {
 }
 
 #[test]
+fn standby_goes_with_its_reconfiguration_although_its_own_row_was_changed_back() {
+    for keys in ["right up right left down left", "right right up left down left left"] {
+        let mut tui = sandbox_after("elect L0");
+        let original = values(tui.press("o"));
+        assert_eq!(values(tui.repeat("down", 8).press(keys)), original, "{keys}");
+    }
+}
+
+#[test]
 fn showing_the_outcome_of_steps_does_not_leave_a_slide() {
     let mut tui = slide(20, 1);
     let row = values(tui.press("o")).iter().position(|row| row.starts_with("Outcome"));

@@ -14,7 +14,8 @@ use crate::engine::wording::format_count;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Key, Move, OptionsMenuValues};
 
-/// The largest counts that the menu offers. Command-line flags can exceed them.
+/// The limits of the menu, which command-line flags can exceed. Servers with colocated roles have
+/// the acceptors' limit.
 const MAX_ACCEPTORS: u8 = 9;
 const MAX_PER_OTHER_ROLE: u8 = 5;
 const MAX_STANDBY: u8 = 3;
@@ -370,8 +371,12 @@ fn preset_adjuster<T: Copy + Ord>(
             CycleDirection::Previous => presets.filter(|preset| *preset < shown).max(),
             CycleDirection::Next => presets.filter(|preset| *preset > shown).min(),
         };
-        if let Some(next) = next {
-            *field(&mut menu.draft) = next;
+        let mut picked = menu.draft.clone();
+        *field(&mut picked) = next.unwrap_or(shown);
+        // A standby that is there only for a reconfiguration must not stay in the draft as a pick.
+        *field(&mut menu.draft) = original;
+        if menu.draft.with_consequences() != picked.with_consequences() {
+            menu.draft = picked;
         }
     }
 }
