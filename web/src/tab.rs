@@ -180,8 +180,8 @@ impl Tab {
 
     /// Brings the current history entry up to date, and returns the change, if there is one.
     fn update_history_entry(&mut self, is_key_or_click: bool) -> Option<HistoryUpdate> {
-        // A run that goes on under a new name is not stored until it changes. Until then, a reload
-        // opens the run that it came from.
+        // A run that takes another's place, or goes on under a new name, is not stored until it
+        // changes. Until then, a reload opens the run that it came from.
         let earlier_work =
             self.history_entry.open_work.clone().filter(|_| self.app.session().is_some());
         let open_work = self.storage_key_for_reload().or(earlier_work);

@@ -354,7 +354,7 @@ test("a tab keeps its steps when another tab continues the same run", async () =
   await press(first, "Space")
   const second = await first.context().newPage()
   await second.goto(site.url)
-  await waitForText(second, "resume at step 1")
+  await waitForText(second, "Saved runs")
   await press(second, "2", "c", "A", "1")
   await first.waitForFunction(() => Object.values(localStorage).join().includes("crash A1"))
   await press(first, "c", "A", "2")
