@@ -17,12 +17,12 @@ use super::phrases::join_with_and;
 use super::roles::leader::highest_competing_vote;
 use super::{HideableConcept, ViewOptions};
 use crate::engine::protocol::{
-    AcceptorId, HandlerBranch, Leader, LeaderBranch, MessageKind, PValue, PhaseRequest, ProcessId,
-    QuorumTally,
+    AcceptorId, AcceptorSet, CommanderBranch, HandlerBranch, Leader, LeaderBranch, MessageKind,
+    PValue, PhaseRequest, ProcessId, QuorumTally, ScoutBranch,
 };
 use crate::engine::sim::{
-    Action, ActionClass, Detail, Envelope, FieldValue, Notation, ProcessField, ProcessRef, State,
-    Step, World, recent_process_fields,
+    ActionClass, Detail, FieldValue, Notation, ProcessField, ProcessRef, State, Step, World,
+    recent_process_fields,
 };
 use crate::engine::wording::{comma_separated, format_count};
 
@@ -97,32 +97,24 @@ impl Tally {
         })
     }
 
-    /// Returns the tally to which `step` delivered a reply, including that reply.
+    /// Returns the tally to which `step` delivered a reply, as the scout or commander has updated
+    /// it. A bug may have made it count a rejection, or credit the reply to another acceptor.
     fn after_reply(view: &ViewOptions, step: &Step, leader: &Leader) -> Option<Self> {
-        let Action::Deliver(Envelope { from, to, message }) = &step.action else {
-            return None;
-        };
-        let is_for_leader = *to == leader.id.into();
-        let request = message.request_made_or_answered().filter(|_| is_for_leader)?;
+        let envelope = step.action.envelope().filter(|envelope| envelope.to == leader.id.into())?;
+        let (request, waitfor) = step.handler_branches().find_map(reply_outcome)?;
         // The leader ignores the outcome of an election that it has moved on from.
         if matches!(request, PhaseRequest::P1a(ballot) if ballot != leader.ballot_num) {
             return None;
         }
         let leader_before = step.before.world.leader_state(leader.id);
         let before = Self::of_request(view, &step.before, leader_before, request)?;
-        let still_counting = Self::of_request(view, &step.after, leader, request);
-        let mut tally = still_counting.clone().unwrap_or_else(|| before.clone());
-        let (_, reply) =
-            tally.replies.iter_mut().find(|(acceptor, _)| *from == (*acceptor).into())?;
-        // If the scout or commander has exited, `tally` is from before the step and lacks this
-        // reply. If it is still running, its own count is shown, even if a bug has made it wrong.
-        if message.is_rejection() {
-            *reply = ReplyStatus::Rejected;
-        } else if still_counting.is_none() {
-            *reply = ReplyStatus::Counted;
-        }
-        tally.has_changed = tally.replies != before.replies;
-        Some(tally)
+        let update = |&(acceptor, reply): &(AcceptorId, ReplyStatus)| match waitfor {
+            Some(waitfor) if !waitfor.contains(acceptor) => (acceptor, ReplyStatus::Counted),
+            None if envelope.from == acceptor.into() => (acceptor, ReplyStatus::Rejected),
+            Some(_) | None => (acceptor, reply),
+        };
+        let replies: Vec<_> = before.replies.iter().map(update).collect();
+        Some(Self { has_changed: replies != before.replies, replies, ..before })
     }
 
     /// Returns the tally for `request`, or `None` if it has no scout or commander, or is hidden.
@@ -157,6 +149,26 @@ impl Tally {
             has_changed: false,
         })
     }
+}
+
+/// If a scout or commander handles a reply in `branch`, returns its request and its new `waitfor`.
+/// The latter is `None` if it took the reply as a rejection.
+const fn reply_outcome(branch: &HandlerBranch) -> Option<(PhaseRequest, Option<AcceptorSet>)> {
+    Some(match *branch {
+        HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot, waitfor }) => {
+            (PhaseRequest::P1a(ballot), Some(waitfor))
+        }
+        HandlerBranch::Scout(ScoutBranch::P1bPreempted { ballot }) => {
+            (PhaseRequest::P1a(ballot), None)
+        }
+        HandlerBranch::Commander(CommanderBranch::P2bCounted { pvalue, waitfor }) => {
+            (PhaseRequest::P2a(pvalue), Some(waitfor))
+        }
+        HandlerBranch::Commander(
+            CommanderBranch::P2bPreempted { pvalue } | CommanderBranch::P2bLower { pvalue },
+        ) => (PhaseRequest::P2a(pvalue), None),
+        _ => return None,
+    })
 }
 
 /// Returns the [`Tally::headings`] of the votes for `pvalue`.
