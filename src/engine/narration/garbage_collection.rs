@@ -168,7 +168,7 @@ pub(super) fn trace_branch(
         (GarbageCollectionBranch::CollectReceived { gc_slot }, ProcessRef::Acceptor(acceptor)) => {
             let old = acceptor.state.gc_slot;
             trace.record_lines(&[&ON_COLLECT]);
-            trace.record_condition(&COLLECT_CHECK, gc_slot > old, format!("{gc_slot} > {old}"));
+            trace.record_slot_comparison(&COLLECT_CHECK, gc_slot, old);
             if gc_slot > old {
                 trace.record_lines(&[&DISCARD_PVALUES]);
             }
@@ -182,8 +182,7 @@ fn trace_progress_message(trace: &mut PseudocodeTrace<'_>, before: &Leader, from
     let slot_outs = &trace.step.after.world.leader_state(before.id).slot_outs;
     let cluster = trace.context.cluster;
     let reached = cluster.majority_slot_out(slot_outs.values().copied());
-    let comparison = format!("{reached} > {}", before.gc_slot);
     trace.record_lines(&[&ON_PROGRESS, &MAJORITY_SLOT]);
     trace.record_with_values(&RECORD_PROGRESS, format!("{from}: {}", slot_outs[&from]));
-    trace.record_condition(&PROGRESS_CHECK, reached > before.gc_slot, comparison);
+    trace.record_slot_comparison(&PROGRESS_CHECK, reached, before.gc_slot);
 }

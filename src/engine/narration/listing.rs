@@ -81,7 +81,7 @@ pub(super) use listing;
 /// The values that an executed line compared or assigned.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ValueAnnotation {
-    /// The values as text. A comparison of ballots shows their actual order: if the test `b' = b`
+    /// The values as text. A comparison shows their actual order: if the test `b' = b`
     /// fails, this might be `0.1 > 0.0`.
     pub values: String,
     /// Whether the line's condition held, or `None` if the values are not a condition.
@@ -184,13 +184,20 @@ impl<'a> PseudocodeTrace<'a> {
             BallotOperator::Greater => left > right,
             BallotOperator::AtLeast => left >= right,
         };
-        let symbol = match left.cmp(&right) {
-            Ordering::Less => '<',
-            Ordering::Equal => '=',
-            Ordering::Greater => '>',
-        };
+        let symbol = order_symbol(left.cmp(&right));
         let [left, right] = [left, right].map(format_ballot_num);
         self.record_condition(line, holds, format!("{left} {symbol} {right}"));
+    }
+
+    /// Records `line`, whose condition is that the slot `left` is above the slot `right`.
+    pub(super) fn record_slot_comparison(
+        &mut self,
+        line: &'static CodeLine,
+        left: Slot,
+        right: Slot,
+    ) {
+        let symbol = order_symbol(left.cmp(&right));
+        self.record_condition(line, left > right, format!("{left} {symbol} {right}"));
     }
 
     /// Records `line`, whose condition is `|waitfor| < n/2`, or `n - |waitfor| >= quorum` if the
@@ -229,5 +236,13 @@ impl<'a> PseudocodeTrace<'a> {
             }
         }
         distinct
+    }
+}
+
+const fn order_symbol(order: Ordering) -> char {
+    match order {
+        Ordering::Less => '<',
+        Ordering::Equal => '=',
+        Ordering::Greater => '>',
     }
 }

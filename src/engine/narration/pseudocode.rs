@@ -7,12 +7,13 @@ use itertools::Itertools;
 
 use super::garbage_collection;
 pub use super::listing::{CodeLine, Listing, ValueAnnotation};
-use super::listing::{PseudocodeTrace, header, line};
+use super::listing::{PseudocodeTrace, header, line, listing};
 use super::roles::replica::caches_results;
 use super::roles::{acceptor, client, commander, leader, replica, scout};
 use super::view_options::ViewOptions;
-use crate::engine::protocol::{HandlerBranch, OnLowerP2b, ProcessId};
+use crate::engine::protocol::{HandlerBranch, MessageKind, OnLowerP2b, ProcessId};
 use crate::engine::sim::{Action, Event, ProcessRef, Step};
+use crate::engine::wording::format_count;
 
 /// All listings, in display order.
 pub static LISTINGS: [&Listing; 18] = [
@@ -27,7 +28,7 @@ pub static LISTINGS: [&Listing; 18] = [
     &REPLICA_TIMER,
     &LEADER_TIMER,
     &MISSED_P1A,
-    &ELECTION_TIMEOUT,
+    &leader::FAILURE_DETECTION,
     &client::LISTING,
     &acceptor::STATE_REDUCTION,
     &replica::LOCAL_READS,
@@ -63,65 +64,47 @@ static STABLE_STORAGE: Listing = Listing {
     ],
 };
 
-/// The client's retransmission timer, which section 3 of the paper describes without pseudocode.
-static CLIENT_TIMER: Listing = Listing {
-    title: Some("Client timer (only in prose in the paper)"),
-    lines: &[
-        &header("client, when its timer fires:"),
-        &line("  for c without a response: resend request(c)"),
-        &header("replica, on request(c) that it has performed:"),
-        &line("  resend result[c] to the client").with_text_if(
-            |options| !caches_results(options),
-            "  propose it again, as the paper does",
-        ),
-    ],
-};
+// The client's retransmission timer, which section 3 of the paper describes without pseudocode.
+listing!(
+    CLIENT_TIMER,
+    Some("Client timer (only in prose in the paper)"),
+    ON_CLIENT_TIMER = header("client, when its timer fires:"),
+    RESEND_REQUEST = line("  for c without a response: resend request(c)"),
+    ON_PERFORMED_REQUEST = header("replica, on request(c) that it has performed:"),
+    RESEND_RESULT = line("  resend result[c] to the client")
+        .with_text_if(|options| !caches_results(options), "  propose it again, as the paper does",),
+);
 
-/// The replica's retransmission timer.
-static REPLICA_TIMER: Listing = Listing {
-    title: Some("Replica timer (not in the paper)"),
-    lines: &[
-        &header("replica, when its timer fires:"),
-        &line("  for s in proposals, not in decisions:"),
-        &line("    send propose(s, proposals[s]) to all leaders"),
-        &line("  known := max(slot_in, last decision)"),
-        &line("  for s < known, not in decisions: send learn(s)"),
-    ],
-};
+listing!(
+    REPLICA_TIMER,
+    Some("Replica timer (not in the paper)"),
+    ON_REPLICA_TIMER = header("replica, when its timer fires:"),
+    UNDECIDED_LOOP = line("  for s in proposals, not in decisions:"),
+    RESEND_PROPOSAL = line("    send propose(s, proposals[s]) to all leaders"),
+    KNOWN_SLOTS = line("  known := max(slot_in, last decision)"),
+    SEND_LEARN = line("  for s < known, not in decisions: send learn(s)"),
+);
 
-/// The leader's retransmission timer.
-static LEADER_TIMER: Listing = Listing {
-    title: Some("Leader timer (not in the paper)"),
-    lines: &[
-        &header("leader, when its timer fires:"),
-        &line("  each scout: resend p1a to all in waitfor"),
-        &line("  each commander: resend p2a to all in waitfor"),
-        &line("    (a p2b with a lower ballot doesn't end it)").with_text_if(
-            |options| options.lower_p2b == OnLowerP2b::Exit,
-            "    (in the paper, any rejection ends it)",
-        ),
-    ],
-};
+listing!(
+    LEADER_TIMER,
+    Some("Leader timer (not in the paper)"),
+    ON_LEADER_TIMER = header("leader, when its timer fires:"),
+    SCOUTS_RESEND = line("  each scout: resend p1a to all in waitfor"),
+    COMMANDERS_RESEND = line("  each commander: resend p2a to all in waitfor"),
+    LOWER_P2B_REMARK = line("    (a p2b with a lower ballot doesn't end it)").with_text_if(
+        |options| options.lower_p2b == OnLowerP2b::Exit,
+        "    (in the paper, any rejection ends it)",
+    ),
+);
 
-/// The recovery for an acceptor that missed the p1a, and would otherwise reject every p2a.
-static MISSED_P1A: Listing = Listing {
-    title: Some("Recovery from a missed p1a (not in the paper)"),
-    lines: &[
-        &header("active leader, on a p2b with a lower ballot:"),
-        &line("  resend p1a(ballot_num) to that acceptor"),
-    ],
-};
-
-/// The failure detector, which section 3 of the paper describes in prose.
-static ELECTION_TIMEOUT: Listing = Listing {
-    title: Some("Failure detection (the paper describes it in prose)"),
-    lines: &[
-        &header("leader, while neither active nor scouting:"),
-        &line("  ping the rival, or all other leaders if none"),
-        &line("  if no pong before the timeout: start an election"),
-        &line("  with back-off, each preemption extends the timeout"),
-    ],
-};
+// The recovery for an acceptor that missed the p1a, and would otherwise reject every p2a.
+listing!(
+    MISSED_P1A,
+    Some("Recovery from a missed p1a (not in the paper)"),
+    TO_REPEAT_P1A = header("active leader, to let an acceptor vote too:"),
+    REPEAT_P1A = line("  resend p1a(ballot_num) to that acceptor"),
+    MISSED_P1A_REMARK = line("    (needed if its p2b has a lower ballot)"),
+);
 
 /// Maximum number of loop iterations to annotate. An election may loop over thousands of slots.
 const MAX_ANNOTATED_ITERATIONS: usize = 8;
@@ -152,9 +135,8 @@ pub enum LineStatus {
     Pending,
 }
 
-/// Returns the lines that `step` executed: those of the timer that fired, if any, and then those of
-/// each listing, in the order in which the listings ran. If a bug changed the step, the lines also
-/// say what correct Paxos would have done.
+/// Returns the lines that `step` executed, in the order in which their handlers began. If a bug
+/// changed the step, the lines also say what correct Paxos would have done.
 pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let mut lines = lines_of_entered_handlers(view, step);
     lines.retain(|line| line.status != LineStatus::Skipped || !line.annotations.is_empty());
@@ -206,13 +188,12 @@ fn lines_of_entered_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLin
         trace_with_bug_notes.annotate_differences_from(&trace_step(view, bug_free_step));
     }
     let first_execution = |line: &&CodeLine| trace_with_bug_notes.first_execution_index(line);
-    let mut listings = LISTINGS;
-    listings.sort_by_key(|listing| listing.lines.iter().filter_map(first_execution).min());
-    let handlers = listings
-        .into_iter()
+    let handlers = LISTINGS
+        .iter()
         .flat_map(|listing| listing.lines.chunk_by(|_, next| !next.is_header))
-        .filter(|handler| handler.iter().any(|line| first_execution(line).is_some()));
-    let handler_lines = handlers.flatten().map(|line| {
+        .filter_map(|handler| Some((handler.iter().filter_map(first_execution).min()?, handler)))
+        .sorted_by_key(|&(start, _)| start);
+    let handler_lines = handlers.flat_map(|(_, handler)| handler).map(|line| {
         let has_inline_body = line.text(&context.options).contains(": ");
         let outcomes =
             actual_trace.distinct_annotations(line).into_iter().map(|values| values.holds);
@@ -225,24 +206,20 @@ fn lines_of_entered_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLin
             }
             Some(_) => LineStatus::Ran,
         };
-        (line, status)
-    });
-    let timer_lines = fired_timer_listing(step).into_iter().flat_map(|timer| timer.lines);
-    timer_lines
-        .map(|line| (line, LineStatus::Ran))
-        .chain(handler_lines)
-        .map(|(line, status)| ExecutedLine {
+        ExecutedLine {
             text: line.text(&context.options),
             is_header: line.is_header,
             status,
             annotations: trace_with_bug_notes.distinct_annotations(line),
-        })
-        .collect()
+        }
+    });
+    handler_lines.collect()
 }
 
 /// Traces the branches that ran in `step`, at most [`MAX_ANNOTATED_ITERATIONS`] of each kind.
 fn trace_step<'a>(view: &'a ViewOptions, step: &'a Step) -> PseudocodeTrace<'a> {
     let mut trace = PseudocodeTrace::new(view, step);
+    trace_retransmission(&mut trace);
     let mut counts = BTreeMap::new();
     for event in &step.events {
         let Event::Executed { process, branch } = *event else {
@@ -285,18 +262,30 @@ fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: ProcessRef<'_>, branch:
     }
 }
 
-fn fired_timer_listing(step: &Step) -> Option<&'static Listing> {
-    let process = match &step.action {
-        Action::Timeout(_) => return Some(&ELECTION_TIMEOUT),
-        Action::ResendP1a(..) => return Some(&MISSED_P1A),
-        Action::Resend(process) => *process,
-        _ => return None,
-    };
-    match process {
-        ProcessId::Client(_) => Some(&CLIENT_TIMER),
-        ProcessId::Replica(_) => Some(&REPLICA_TIMER),
-        ProcessId::Leader(_) => Some(&LEADER_TIMER),
-        ProcessId::Acceptor(_) => None,
+/// Traces the step if it is a retransmission. That records no branches, only the messages sent.
+fn trace_retransmission(trace: &mut PseudocodeTrace<'_>) {
+    let step = trace.step;
+    let count = |kind| step.sent_messages().filter(|sent| sent.message.kind() == kind).count();
+    let messages = |kind| format_count(count(kind), "message", "messages");
+    match step.action {
+        Action::Resend(ProcessId::Client(_)) => {
+            trace.record_lines(&[&ON_CLIENT_TIMER]);
+            trace.record_with_values(&RESEND_REQUEST, messages(MessageKind::Request));
+        }
+        Action::Resend(ProcessId::Replica(_)) => {
+            trace.record_lines(&[&ON_REPLICA_TIMER, &UNDECIDED_LOOP, &KNOWN_SLOTS]);
+            if count(MessageKind::Propose) > 0 {
+                trace.record_with_values(&RESEND_PROPOSAL, messages(MessageKind::Propose));
+            }
+            trace.record_with_values(&SEND_LEARN, messages(MessageKind::Learn));
+        }
+        Action::Resend(ProcessId::Leader(_)) => {
+            trace.record_lines(&[&ON_LEADER_TIMER]);
+            trace.record_with_values(&SCOUTS_RESEND, messages(MessageKind::P1a));
+            trace.record_with_values(&COMMANDERS_RESEND, messages(MessageKind::P2a));
+        }
+        Action::ResendP1a(..) => trace.record_lines(&[&TO_REPEAT_P1A, &REPEAT_P1A]),
+        _ => {}
     }
 }
 

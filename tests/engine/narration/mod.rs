@@ -2,6 +2,7 @@
 //! wording, and random runs check that every sentence is true.
 
 mod claims;
+mod code_and_tallies;
 mod random_runs;
 mod state;
 mod steps;

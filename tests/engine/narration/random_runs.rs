@@ -1,5 +1,7 @@
 //! Checks that the narration is true and short in random runs of every protocol variant and bug.
 
+use std::sync::LazyLock;
+
 use paxoscope::engine::narration::{NARRATION_WIDTH, narrate_step};
 use paxoscope::engine::protocol::{Bug, StableField};
 use paxoscope::engine::sim::{ActionKind, Step};
@@ -7,16 +9,20 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::common::random_run::Schedule;
 
-use super::{Run, default_view};
+use super::{Run, claims, default_view};
 
 const STEPS_PER_RUN: usize = 120;
+
+/// The steps of one random run per option set.
+pub(super) static STEPS: LazyLock<Vec<Step>> = LazyLock::new(|| random_steps(0));
 
 #[test]
 fn narration_is_accurate_and_rarely_exceeds_its_width() {
     let mut lines = Vec::new();
-    for step in random_steps(0) {
+    for step in STEPS.iter() {
+        claims::check(step);
         // Comparing a buggy step with correct Paxos takes a second line.
-        let text = narrate_step(&default_view(), &step);
+        let text = narrate_step(&default_view(), step);
         if !text.contains("In correct Paxos") {
             lines.push(text);
         }
@@ -30,7 +36,7 @@ fn narration_is_accurate_and_rarely_exceeds_its_width() {
 #[ignore = "takes minutes, even with --release"]
 fn narration_is_accurate_in_thousands_of_runs() {
     for round in 1..40 {
-        random_steps(round * 101);
+        random_steps(round * 101).iter().for_each(claims::check);
     }
 }
 
@@ -59,7 +65,7 @@ fn option_sets() -> Vec<String> {
     variants.chain(lost_fields).chain(bugs).collect()
 }
 
-/// Plays one run per option set and returns the steps. [`Run::apply`] checks their narration.
+/// Plays one run per option set and returns the steps.
 fn random_steps(first_seed: u64) -> Vec<Step> {
     let mut steps = Vec::new();
     for (seed, options) in (first_seed..).zip(option_sets()) {
@@ -73,14 +79,16 @@ fn random_steps(first_seed: u64) -> Vec<Step> {
                 format!("acceptors: {acceptors}, leaders: {leaders}, replicas: {replicas}")
             }
         };
-        let mut run =
-            Run::new(&format!("cluster: ({cluster}, clients: 2), options: ({options})"), "");
+        let fields = format!("cluster: ({cluster}, clients: 2), options: ({options})");
+        let mut state = Run::new(&fields, "").state;
         let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
         for _ in 0..STEPS_PER_RUN {
-            let Some(action) = schedule.next(&run.state.world) else {
+            let Some(action) = schedule.next(&state.world) else {
                 break;
             };
-            steps.push(run.apply(action));
+            let step = state.step(action).unwrap();
+            state = step.after.clone();
+            steps.push(step);
         }
     }
     steps

@@ -16,7 +16,7 @@ use crate::engine::narration::description::{
 };
 use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::narration::phrases::{
-    MAX_LISTED, format_ballot_num, join_with_and, monitored_leader_names, spell_count_with_noun,
+    MAX_LISTED, join_with_and, monitored_leader_names, spell_count_with_noun,
 };
 use crate::engine::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch,
@@ -723,10 +723,24 @@ listing!(
     STEPPED_DOWN_CHECK = line("  if preempted since becoming active: ignore it"),
 );
 
+// Section 3 of the paper.
+listing!(
+    FAILURE_DETECTION,
+    Some("Failure detection (the paper describes it in prose)"),
+    WHILE_WAITING = header("leader, while neither active nor scouting:"),
+    SEND_PING = line("  ping the rival, or all other leaders if none"),
+    ON_PONG = header("on pong(b): if waiting on b: restart the timeout"),
+    ON_TIMEOUT = header("when the timeout expires: start an election"),
+    BACK_OFF_REMARK = line("  (with back-off, each preemption extends it)"),
+);
+
 /// Records the lines of pseudocode that `branch` ran. `before` is the leader before the step.
 pub(crate) fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: &Leader, branch: LeaderBranch) {
     match branch {
         LeaderBranch::SpawnScout { ballot } => {
+            if let Action::Timeout(_) = trace.step.action {
+                trace.record_lines(&[&ON_TIMEOUT]);
+            }
             let values = match ballot.seqnum {
                 0 => format!("ballot_num = {ballot} (initial)"),
                 _ => format!("ballot_num := {ballot}"),
@@ -761,11 +775,12 @@ pub(crate) fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: &Leader, bra
         }
         LeaderBranch::PreemptedStale { by } => trace_preempted_check(trace, before, by),
         LeaderBranch::PingSent { rival } => {
-            trace.record_with_values(&MONITOR_RIVAL, format!("rival = {rival}"));
+            trace.record_lines(&[&WHILE_WAITING]);
+            trace.record_with_values(&SEND_PING, format!("ping({rival})"));
         }
-        LeaderBranch::PongReceived { rival, .. } => {
-            let rival = format_ballot_num(rival);
-            trace.record_with_values(&MONITOR_RIVAL, format!("rival = {rival}"));
+        LeaderBranch::PongReceived { ballot, .. } => {
+            let is_awaited = before.monitored_ballots(trace.context).contains(&ballot);
+            trace.record_condition(&ON_PONG, is_awaited, format!("b = {ballot}"));
         }
         LeaderBranch::Learn { slot, known } => {
             trace.record_condition(

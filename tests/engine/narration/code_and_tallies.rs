@@ -1,0 +1,186 @@
+//! Checks the pseudocode and the tallies of random steps against the state before and after them.
+
+use paxoscope::engine::narration::pseudocode::{
+    ExecutedLine, LISTINGS, LineStatus, Listing, executed_handlers,
+};
+use paxoscope::engine::narration::{ReplyStatus, Tally};
+use paxoscope::engine::protocol::{
+    CommanderBranch, HandlerBranch, MessageKind, ProcessId, ScoutBranch,
+};
+use paxoscope::engine::sim::{Action, Step};
+use paxoscope::engine::syntax::format_action;
+
+use super::random_runs::STEPS;
+use super::{Run, default_view};
+
+/// Returns the lines that the Code tab marks as run in `step`.
+fn lines_that_ran(step: &Step) -> Vec<ExecutedLine> {
+    let mut lines = executed_handlers(&default_view(), step);
+    lines.retain(|line| line.status != LineStatus::Skipped);
+    lines
+}
+
+#[track_caller]
+fn require(holds: bool, step: &Step, line: &ExecutedLine) {
+    assert!(holds, "{line:?} after `{}`", format_action(&step.action, &step.before.world));
+}
+
+/// Returns the first letter of the role whose code the handler `header` is: `L` for a scout's.
+fn role_of(header: &str, step: &Step) -> Option<char> {
+    let options = &step.before.world.context().options;
+    let has_header =
+        |listing: &Listing| listing.lines.iter().any(|line| line.text(options) == header);
+    let title = LISTINGS.into_iter().find(|listing| has_header(listing))?.title.unwrap_or_default();
+    let roles = [
+        ("client", 'C'),
+        ("replica", 'R'),
+        ("leader", 'L'),
+        ("active leader", 'L'),
+        ("scout", 'L'),
+        ("commander", 'L'),
+        ("acceptor", 'A'),
+    ];
+    [header, title].into_iter().find_map(|text| {
+        let role = roles.iter().find(|(name, _)| text.to_lowercase().starts_with(name));
+        role.map(|&(_, letter)| letter)
+    })
+}
+
+/// Returns the kind of message that follows one of `verbs` in `text`: `p1b` in `on a p1b`.
+fn message_after(verbs: &[&str], text: &str) -> Option<MessageKind> {
+    let words: Vec<_> = text
+        .split(|char: char| !char.is_alphanumeric())
+        .filter(|word| !["", "a"].contains(word))
+        .collect();
+    let pair = words.windows(2).find(|pair| verbs.contains(&pair[0]))?;
+    MessageKind::ALL.iter().copied().find(|kind| kind.name() == pair[1])
+}
+
+/// Returns the messages that `step` may have handled, in order. Unless the option `local` is set to
+/// `stepped`, a leader handles its own `adopted` or `preempted` in the step that causes it.
+fn handled_messages(step: &Step) -> Vec<MessageKind> {
+    let delivered = match &step.action {
+        Action::Deliver(envelope) => &envelope.message,
+        Action::Propose(_) => return vec![MessageKind::Propose],
+        _ => return Vec::new(),
+    };
+    let outcome = match delivered.kind() {
+        MessageKind::P1b | MessageKind::P2b if delivered.is_rejection() => {
+            vec![MessageKind::Preempted]
+        }
+        MessageKind::P1b => vec![MessageKind::Adopted],
+        _ => Vec::new(),
+    };
+    [vec![delivered.kind()], outcome].concat()
+}
+
+#[test]
+fn only_code_of_the_acting_role_is_marked_as_run() {
+    for step in STEPS.iter() {
+        let Some(sender) = step.sent_messages().next().map(|sent| sent.from) else {
+            continue;
+        };
+        for header in lines_that_ran(step).iter().filter(|line| line.is_header) {
+            let role = role_of(header.text, step);
+            require(role.is_none_or(|role| sender.to_string().starts_with(role)), step, header);
+        }
+    }
+}
+
+#[test]
+fn handler_is_marked_as_run_only_if_its_message_was_handled() {
+    for step in STEPS.iter().filter(|step| step.before.world.context().is_correct_paxos()) {
+        let mut handled = handled_messages(step).into_iter();
+        let lines = executed_handlers(&default_view(), step);
+        for handler in lines.chunk_by(|_, next| !next.is_header) {
+            let header = &handler[0];
+            require(header.status != LineStatus::Skipped, step, header);
+            if let Some(kind) = message_after(&["on"], header.text) {
+                require(handled.any(|handled| handled == kind), step, header);
+            }
+        }
+    }
+}
+
+#[test]
+fn election_is_listed_after_the_preemption_that_causes_it() {
+    let retries = STEPS.iter().filter(|step| step.starts_election_on_preemption());
+    let last_headers: Vec<_> = retries
+        .map(|step| lines_that_ran(step).into_iter().rfind(|line| line.is_header).unwrap().text)
+        .collect();
+    assert!(!last_headers.is_empty());
+    assert!(last_headers.iter().all(|&text| text == "to start an election:"), "{last_headers:?}");
+}
+
+#[test]
+fn timer_says_how_many_messages_each_of_its_lines_has_sent() {
+    for step in STEPS.iter().filter(|step| matches!(step.action, Action::Resend(_))) {
+        for line in lines_that_ran(step) {
+            if let Some(kind) = message_after(&["send", "resend"], line.text) {
+                let count = step.sent_messages().filter(|sent| sent.message.kind() == kind).count();
+                let values = line.annotations.first().map_or("", |annotation| &annotation.values);
+                require(values.starts_with(&format!("{count} message")), step, &line);
+            }
+        }
+    }
+}
+
+#[test]
+fn comparison_of_slots_shows_their_actual_order() {
+    let mut run = Run::after_unchecked(
+        "cluster: (replicas: 1), options: (garbage_collection: true)",
+        "propose L0 1 X; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1; deliver L0>R0",
+    );
+    let repeated_progress = run.play("duplicate R0>L0; deliver R0>L0; deliver R0>L0").unwrap();
+    for step in STEPS.iter().chain([&repeated_progress]) {
+        for line in lines_that_ran(step) {
+            for annotation in &line.annotations {
+                if let [left, symbol, right] = annotation.values.split(' ').collect::<Vec<_>>()[..]
+                    && let (Ok(left), Ok(right)) = (left.parse::<u32>(), right.parse::<u32>())
+                {
+                    let is_true = match symbol {
+                        "<" => left < right,
+                        ">" => left > right,
+                        _ => left == right,
+                    };
+                    require(is_true, step, &line);
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn tally_says_enough_exactly_when_its_scout_or_commander_has_succeeded() {
+    let mut run = Run::after_unchecked(
+        "options: (bugs: [count_duplicates])",
+        "elect L0; deliver all; propose L0 1 A; deliver L0>A0; duplicate A0>L0; deliver A0>L0",
+    );
+    let duplicate_vote = run.play("deliver A0>L0").unwrap();
+    for step in STEPS.iter().chain([&duplicate_vote]) {
+        let Action::Deliver(envelope) = &step.action else {
+            continue;
+        };
+        let ProcessId::Leader(id) = envelope.to else {
+            continue;
+        };
+        let leader = &step.after.world.leader(id).unwrap().state;
+        // A leader ignores the outcome of an election that it has moved on from.
+        let is_outdated_election = step.handler_branches().any(|branch| {
+            matches!(branch, HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot, .. })
+                if *ballot != leader.ballot_num)
+        });
+        let has_succeeded = step.handler_branches().any(|branch| match branch {
+            HandlerBranch::Scout(ScoutBranch::P1bQuorum) => !is_outdated_election,
+            HandlerBranch::Commander(CommanderBranch::P2bQuorum { .. }) => true,
+            _ => false,
+        });
+        let tally = Tally::new(&default_view(), &step.after, Some(step), leader);
+        let text = tally.as_ref().and_then(Tally::remaining_text).unwrap_or_default();
+        let action = format_action(&step.action, &step.before.world);
+        assert_eq!(text.contains("enough"), has_succeeded, "{tally:?} after `{action}`");
+        let is_rejected = |(_, reply): &(_, ReplyStatus)| *reply == ReplyStatus::Rejected;
+        let shows_rejection = tally.is_some_and(|tally| tally.replies.iter().any(is_rejected));
+        assert!(!shows_rejection || envelope.message.is_rejection(), "after `{action}`");
+    }
+}
