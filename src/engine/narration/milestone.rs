@@ -2,6 +2,7 @@
 //! election result or a decision.
 
 use super::ViewOptions;
+use super::cluster_notes::is_decided_at_a_replica;
 use crate::engine::protocol::{
     AcceptorId, Ballot, CommandId, Configuration, LeaderId, Message, ProcessId, Slot,
 };
@@ -22,7 +23,7 @@ pub enum Milestone {
     Preempted(Ballot),
     /// An acceptor refused a p1a or p2a with this ballot, while the ballot's leader still used it.
     Rejection(AcceptorId, Ballot),
-    /// A command was decided for a slot, for the first time.
+    /// A command was decided for a slot, and no replica knew that decision yet.
     Decision(Slot, CommandId),
     /// The log reached the first slot of the configuration that this command installed.
     Reconfigured(Slot, CommandId),
@@ -42,7 +43,7 @@ impl Milestone {
             _ => {}
         }
         let milestone_of_message =
-            |sent| Self::rejection(step, sent).or_else(|| Self::first_decision(step, sent));
+            |sent| Self::rejection(step, sent).or_else(|| Self::new_decision(step, sent));
         Self::election_result(step)
             .or_else(|| Self::new_configuration(step))
             .or_else(|| step.sent_messages().find_map(milestone_of_message))
@@ -103,11 +104,11 @@ impl Milestone {
             .then_some(Self::Rejection(acceptor, requested))
     }
 
-    fn first_decision(step: &Step, sent: &Envelope) -> Option<Self> {
+    fn new_decision(step: &Step, sent: &Envelope) -> Option<Self> {
         let Message::Decision { slot, command } = sent.message else {
             return None;
         };
-        let is_first = step.before.history().decided_commands_in_slot(slot).next().is_none();
-        is_first.then_some(Self::Decision(slot, command))
+        let is_new = !is_decided_at_a_replica(&step.before.world, slot);
+        is_new.then_some(Self::Decision(slot, command))
     }
 }
