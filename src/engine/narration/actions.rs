@@ -4,7 +4,7 @@ use super::phrases::{join_with_and, machines_with_is_or_are, monitored_leader_na
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{OnPreempted, StableField};
 use crate::engine::sim::{
-    Action, Detail, ElectionReason, Envelope, OptionChange, Partition, SetChange, World,
+    Action, Detail, ElectionReason, Envelope, Machine, OptionChange, Partition, SetChange, World,
 };
 
 /// Returns a sentence that announces `action` as the next step:
@@ -17,7 +17,7 @@ pub fn describe_upcoming_action(view: &ViewOptions, world: &World, action: &Acti
         _ => None,
     };
     let because = match reason {
-        Some(ElectionReason::First) => " because there has been none yet",
+        Some(ElectionReason::First) => " because it knows of no earlier one",
         Some(ElectionReason::OnlyLeader) => " because there is no other leader",
         None => "",
     };
@@ -61,12 +61,18 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
             format!("{machine} crashes and restarts")
         }
         Action::Restart(machine) => format!("{machine} restarts"),
-        Action::Wipe(machine) => format!("{machine} loses its disk"),
+        Action::Wipe(machine) => {
+            let acceptor = machine.hosted_acceptor().map_or(*machine, Machine::from);
+            format!("{acceptor} loses its disk")
+        }
         Action::Resend(process) => format!("The timer at {process} fires"),
         Action::ResendP1a(leader, acceptor) => {
             format!("{leader} resends its p1a, so that {acceptor} can vote too")
         }
-        Action::Partition(partition) => partition_label(partition),
+        Action::Partition(partition) => match restored_links(world, partition) {
+            Some(links) => restored_links_label(&links),
+            None => partition_label(partition),
+        },
         Action::Slow(machine) => format!("{machine} becomes slow"),
         Action::Heal if world.partition().is_some() => "The partition heals".to_owned(),
         Action::Heal => "The slow nodes recover".to_owned(),
@@ -79,6 +85,18 @@ fn network_fault_label(view: &ViewOptions, verb: &str, envelope: &Envelope) -> S
     let Envelope { from, to, message } = envelope;
     let label = view.message_notation(message);
     format!("The network {verb} {label} from {from} to {to}")
+}
+
+/// Returns the links that `partition` restores in `world`, provided that it cuts no new ones.
+pub(super) fn restored_links(world: &World, partition: &Partition) -> Option<Partition> {
+    world.partition().filter(|earlier| earlier.cuts_all_links_of(partition))?.difference(partition)
+}
+
+fn restored_links_label(links: &Partition) -> String {
+    let [larger, smaller] = &links.groups_by_size()[..] else {
+        return format!("These links are restored: {links}");
+    };
+    format!("{} reconnected to {}", machines_with_is_or_are(smaller), join_with_and(larger))
 }
 
 fn partition_label(partition: &Partition) -> String {

@@ -184,7 +184,7 @@ pub fn lagging_replica_note(world: &World) -> Option<String> {
         .filter(|replica| replica.slot_out < highest_slot_out && !replica.awaits_decision())
         .find(|replica| is_reachable_and_idle(replica.id.into()))?;
     Some(format!(
-        "{} has missed slot {}'s decision. Only a later command will reveal that.",
+        "{} has missed slot {}'s decision. A later decision will reveal that.",
         lagging.id, lagging.slot_out
     ))
 }

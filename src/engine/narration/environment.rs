@@ -6,7 +6,7 @@ use itertools::Itertools;
 
 use super::HideableConcept;
 use super::ViewOptions;
-use super::actions::action_label;
+use super::actions::{action_label, restored_links};
 use super::description::{StepDescription, first_fitting_narration, first_fitting_summary};
 use super::phrases::{join_with_and, machines_with_is_or_are};
 use crate::engine::protocol::{
@@ -51,6 +51,11 @@ pub(super) fn describe_partition(
     step: &Step,
     partition: &Partition,
 ) -> StepDescription {
+    if restored_links(&step.before.world, partition).is_some() {
+        let label = step_action_label(view, step);
+        let summary = first_fitting_summary([label, "Some links are restored".to_owned()]);
+        return describe_action_only(view, step, summary);
+    }
     let all_groups = format!("Partition: {partition}");
     let fallback = "The network is partitioned".to_owned();
     let summary = match &partition.groups_by_size()[..] {
@@ -153,10 +158,11 @@ pub(super) fn describe_disk_wipe(
     machine: Machine,
 ) -> StepDescription {
     let label = step_action_label(view, step);
-    StepDescription {
-        text: format!("{label} and restarts with no ballot_num and no pvalues."),
-        summary: format!("{machine} loses its disk"),
-    }
+    let outcome = match machine {
+        Machine::Process(_) => " and restarts with no ballot_num and no pvalues".to_owned(),
+        Machine::Server(_) => format!(", with its ballot_num and pvalues. {machine} restarts"),
+    };
+    StepDescription { text: format!("{label}{outcome}."), summary: label }
 }
 
 /// Returns the clause that says how much of its durable state a restarted machine recovers.
@@ -233,7 +239,7 @@ pub(super) fn describe_resend(
     }
     let count = format_count(sent.len(), "message", "messages");
     let summary = format!("{process} resends {count}");
-    let with_count = format!("The timer at {process} fires. It resends {count} that got no reply.");
+    let with_count = format!("The timer at {process} fires. It resends {count}.");
     let Ok(message) = sent.iter().map(|envelope| &envelope.message).all_equal_value() else {
         return StepDescription { text: with_count, summary };
     };

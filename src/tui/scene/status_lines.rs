@@ -32,9 +32,6 @@ const RETRY_AT_ONCE_NOTE: &str =
 const NEW_BRANCH_NOTE: &str =
     "This starts a new branch. The earlier one is in the jump list (<kbd>j</kbd>).";
 
-const OUTDATED_LEADER_NEEDS_COMMAND_NOTE: &str =
-    "The old leader needs a command to propose before it can be rejected.";
-
 const MISSED_P1A_NOTE: &str =
     "Lamport's acceptor would vote without the p1a. Try :option p2a at_least";
 
@@ -128,7 +125,7 @@ pub(super) fn interactive_status_lines(
     if let Some(explanation) = explain_stall(input) {
         lines.push(StatusLine::new(Explanation, explanation));
     } else if disclosure.shows_notes
-        && let Some(note) = most_important_note(input, disclosure)
+        && let Some(note) = most_important_note(input)
     {
         lines.push(StatusLine::new(Note, note));
     }
@@ -187,23 +184,11 @@ fn has_hit_run_size_limit(input: &SceneInput<'_>) -> bool {
     input.run.is_full() && input.run.steps_ahead() == 0
 }
 
-fn most_important_note(input: &SceneInput<'_>, disclosure: Disclosure) -> Option<String> {
+fn most_important_note(input: &SceneInput<'_>) -> Option<String> {
     let (view, world) = (&input.view.with_colored_command_names(), input.run.world());
-    let note = note_on_last_step(input)
+    note_on_last_step(input)
         .or_else(|| pending_configuration_note(view, world))
-        .or_else(|| lagging_replica_note(world));
-    if note.is_none() && disclosure.shows_progress {
-        return note_on_outdated_leader(input);
-    }
-    note
-}
-
-/// Explains why a command was just submitted while an outdated leader is still active.
-fn note_on_outdated_leader(input: &SceneInput<'_>) -> Option<String> {
-    let has_outdated_leader = outdated_leaders(input.run.world()).next().is_some();
-    let has_just_submitted = matches!(input.run.last_action(), Some(Action::Submit(..)));
-    (has_outdated_leader && has_just_submitted)
-        .then(|| OUTDATED_LEADER_NEEDS_COMMAND_NOTE.to_owned())
+        .or_else(|| lagging_replica_note(world))
 }
 
 fn note_on_last_step(input: &SceneInput<'_>) -> Option<String> {

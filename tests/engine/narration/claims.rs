@@ -60,14 +60,13 @@ const STRONG_WORDS: [&str; 7] = ["nobody", "never", "ever", "only", "ignores", "
 type Claim = fn(&Step, &str) -> bool;
 
 /// Phrases, each with the check for a sentence that contains it.
-const CLAIMS: [(&str, Claim); 8] = [
+const CLAIMS: [(&str, Claim); 9] = [
     (" ignores", |step, _| has_no_effect(step) || mentions_garbage_collection(step)),
     ("will reject lower ballots", has_adopted_named_ballot),
     ("acceptors is up", too_few_acceptors_are_up),
     ("acceptors are up", too_few_acceptors_are_up),
-    ("has a majority", |step, sentence| {
-        sentence.contains("already has") || is_adopted_by_quorum(step, sentence)
-    }),
+    ("has a majority", is_adopted_by_quorum),
+    ("no longer counts", |step, _| has_no_scout_or_commander_for_reply(step)),
     ("changes nothing", |step, _| has_no_effect(step) || mentions_garbage_collection(step)),
     ("must propose", |step, _| proposes_what_was_reported(step)),
     ("must perform slot", is_blocked_on_named_slot),
@@ -301,8 +300,19 @@ fn too_few_acceptors_are_up(step: &Step, sentence: &str) -> bool {
 }
 
 fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
-    let promises = step.after.history().acceptors_that_promised(named_ballot(sentence).unwrap());
-    promises.count() >= step.after.world.current_quorum(Phase::One).size()
+    named_ballot(sentence).is_some_and(|ballot| {
+        let promises = step.after.history().acceptors_that_promised(ballot);
+        promises.count() >= step.after.world.current_quorum(Phase::One).size()
+    })
+}
+
+fn has_no_scout_or_commander_for_reply(step: &Step) -> bool {
+    let [leader, _] = receiving_leader_before_and_after(step).unwrap();
+    match step.action.envelope().unwrap().message {
+        Message::P1b { request, .. } => !leader.scouts.contains_key(&request),
+        Message::P2b { request, .. } => !leader.commanders.contains_key(&request),
+        _ => false,
+    }
 }
 
 /// Returns `true` if phase 1 reported something new, and the leader now proposes all of it.

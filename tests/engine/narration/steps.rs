@@ -274,11 +274,11 @@ fn replica_announces_a_reconfiguration() {
 }
 
 #[test]
-fn restarted_leader_is_said_to_have_run_no_election_since_startup() {
+fn restarted_leader_ignores_a_ping() {
     let mut run = Run::after_unchecked("", "elect L0; deliver all; restart L0; ping L1");
     assert_eq!(
         run.narrate(&default_view(), "deliver L1>L0"),
-        "L0 ignores the ping: it has run no election since it last started up."
+        "L0 ignores the ping because it is not active, scouting or preempted."
     );
 }
 

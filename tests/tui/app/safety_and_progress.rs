@@ -93,13 +93,6 @@ fn lost_vote_does_not_change_the_picture_of_its_slide() {
 }
 
 #[test]
-fn preemption_says_why_it_submits_a_command() {
-    let mut tui = sandbox();
-    tui.press("> > > > > p enter").repeat("space", 5);
-    tui.shows("submits").shows("needs a command");
-}
-
-#[test]
 fn missed_p1a_is_repeated_with_garbage_collection() {
     let mut tui = sandbox_after("option garbage_collection true; crash A1; elect L0; restart A1");
     tui.press_until(">", 10, |tui| tui.world().acceptors()[1].state.ballot_num.is_some());

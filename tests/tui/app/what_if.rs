@@ -322,12 +322,6 @@ fn five_acceptors_survive_the_two_crashes_that_stop_three() {
 }
 
 #[test]
-fn late_promise_is_not_said_to_follow_a_majority_if_the_quorum_is_smaller() {
-    let mut tui = slide(28, 1);
-    tui.press("o down left enter esc").shows("L0 already has a quorum");
-}
-
-#[test]
 fn smaller_quorum_gets_a_command_chosen_earlier() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 A0");

@@ -230,7 +230,7 @@ fn tally_marks_a_rejection_and_a_slot_that_is_proposed_again() {
 #[test]
 fn note_says_why_a_chosen_slot_is_proposed_again() {
     sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0 A1"))
-        .shows("Note: Slot 1 is decided already, but L1 repeats phase 2 for every slot.");
+        .shows("Note: Slot 1 is decided already, but L1 repeats phase 2 for it.");
     sandbox_after("propose L0 1 put k a; elect L0; phase1 L0 A0 A1").does_not_show("again");
 }
 

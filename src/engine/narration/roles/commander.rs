@@ -43,10 +43,7 @@ impl LeaderStepNarrator<'_> {
                     self.describe_ignored_rejection(&cause)
                 }
             }
-            CommanderBranch::P2bWithoutCommander { pvalue } => {
-                let has_quorum = self.before.decisions.contains_key(&pvalue.slot);
-                self.describe_late_reply(&self.view.pvalue_notation(pvalue), has_quorum, Phase::Two)
-            }
+            CommanderBranch::P2bWithoutCommander { .. } => self.describe_late_reply(Phase::Two),
         })
     }
 

@@ -145,28 +145,20 @@ impl<'a> LeaderStepNarrator<'a> {
         }
     }
 
-    /// Describes a reply that arrives after its scout or commander has exited. `subject` is the
-    /// ballot or pvalue that the reply is about.
-    pub(super) fn describe_late_reply(
-        self,
-        subject: &str,
-        has_quorum: bool,
-        phase: Phase,
-    ) -> StepDescription {
+    /// Describes a reply that arrives after its scout or commander has exited, whether with a
+    /// quorum or because of a rejection or a crash.
+    pub(super) fn describe_late_reply(self, phase: Phase) -> StepDescription {
         let id = self.id;
-        let noun = match phase {
-            Phase::One => "promise",
-            Phase::Two => "vote",
+        let (request, noun) = match phase {
+            Phase::One => (MessageKind::P1a, "promise"),
+            Phase::Two => (MessageKind::P2a, "vote"),
         };
         let is_rejection = self.delivered_message().is_some_and(Message::is_rejection);
         let reply = if is_rejection { "rejection" } else { noun };
-        let quorum = self.step.before.world.current_quorum(phase).noun();
         StepDescription {
-            text: if has_quorum {
-                format!("{id} already has a {quorum}, so this {reply} changes nothing.")
-            } else {
-                format!("{id} no longer counts {noun}s for {subject}, so this changes nothing.")
-            },
+            text: format!(
+                "{id} ignores this {reply}: it no longer counts replies to that {request}."
+            ),
             summary: format!("{id} ignores a late {reply}"),
         }
     }
@@ -272,9 +264,7 @@ impl<'a> LeaderStepNarrator<'a> {
     fn describe_ignored_ping(self) -> StepDescription {
         let id = self.id;
         StepDescription {
-            text: format!(
-                "{id} ignores the ping: it has run no election since it last started up."
-            ),
+            text: format!("{id} ignores the ping because it is not active, scouting or preempted."),
             summary: format!("{id} ignores a ping"),
         }
     }

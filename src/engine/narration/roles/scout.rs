@@ -40,10 +40,7 @@ impl LeaderStepNarrator<'_> {
             ScoutBranch::P1bPreempted { ballot } => {
                 self.describe_scout_exit(ballot, from, ballot_num?)
             }
-            ScoutBranch::P1bWithoutScout { ballot } => {
-                let has_quorum = self.before.active && self.before.ballot_num == ballot;
-                self.describe_late_reply(&format!("ballot {ballot}"), has_quorum, Phase::One)
-            }
+            ScoutBranch::P1bWithoutScout { .. } => self.describe_late_reply(Phase::One),
         })
     }
 
