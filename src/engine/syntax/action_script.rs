@@ -7,6 +7,7 @@
 use super::action::{EXPECTED_LEADER, format_action, parse_action, reject_miscapitalized_command};
 use super::error::{ActionError, quote_user_input};
 use super::lexer::{Lexer, parse_existing_node};
+use super::message_description::WHY_LOST;
 use crate::engine::protocol::{AcceptorId, LeaderId, Message, ProcessId, Slot};
 use crate::engine::sim::{Action, Envelope, Event, Step, World};
 
@@ -83,15 +84,25 @@ impl PhaseFilter {
         }
     }
 
-    fn describe_missing_request(self, leader: LeaderId, acceptor: AcceptorId) -> String {
+    fn describe_missing_request(
+        self,
+        world: &World,
+        leader: LeaderId,
+        acceptor: AcceptorId,
+    ) -> String {
         let link = format!("is in flight from {leader} to {acceptor}");
-        match self {
-            Self::Phase1 => format!("no p1a {link}; start phase 1 with `elect {leader}`"),
-            Self::Phase2(Some(slot)) => format!("no p2a for slot {slot} {link}"),
-            Self::Phase2(None) => {
-                format!("no p2a {link}; a leader sends one once it is active and has a proposal")
+        let (missing, when_sent) = match self {
+            Self::Phase1 => (format!("no p1a {link}"), format!("`elect {leader}` sends a new one")),
+            Self::Phase2(slot) => {
+                let for_slot = slot.map(|slot| format!(" for slot {slot}")).unwrap_or_default();
+                let when_sent = "a leader sends one once it is active and has a proposal";
+                (format!("no p2a{for_slot} {link}"), when_sent.to_owned())
             }
+        };
+        if !world.can_send(leader.into(), acceptor.into()) {
+            return format!("{missing}: {WHY_LOST}");
         }
+        format!("{missing}; {when_sent}")
     }
 }
 
@@ -168,7 +179,7 @@ impl DryRun {
             let acceptor = parse_existing_node(token, &self.world, "an acceptor, such as `A0`")?;
             let requests = self.highest_ballot_requests(phase, leader, acceptor);
             if requests.is_empty() {
-                let message = phase.describe_missing_request(leader, acceptor);
+                let message = phase.describe_missing_request(&self.world, leader, acceptor);
                 return Err(ActionError::new(message));
             }
             for request in requests {

@@ -11,6 +11,10 @@ use crate::engine::sim::{BallotNum, Envelope, Machine, World, message_tokens};
 /// Maximum number of candidate messages listed in an error.
 const MAX_LISTED_MESSAGES: usize = 6;
 
+/// Why a message may be missing if its sender can't reach its receiver.
+pub(super) const WHY_LOST: &str =
+    "one that is sent to a node that is down, or over a cut link, is lost";
+
 /// Formats a message as it is typed in an action, such as `p1a(0.0)`, without sender or receiver.
 ///
 /// A `p2b` does not normally show its command. If that would make two messages on the same link
@@ -114,10 +118,14 @@ fn matching_envelopes<'a>(
         }
     }
     // The screen shows the initial `ballot_num` as `none`, so users may type that. In the formatted
-    // messages that are compared below, it is `0`.
+    // messages that are compared below, it is `0`, which would also abbreviate the ballot `0.1`.
+    let mut wants_no_ballot = false;
     if let Some(ballot) = typed.get_mut(1).filter(|field| *field == "none") {
         *ballot = BallotNum(None).to_string();
+        wants_no_ballot = true;
     }
+    let envelopes =
+        envelopes.filter(|envelope| !wants_no_ballot || envelope.message.ballot().is_none());
     let mut exact_matches = Vec::new();
     let mut prefix_matches = Vec::new();
     // After an election, a link can hold a message for each of a thousand slots. Formatting them
@@ -174,7 +182,7 @@ fn not_in_flight_error(
         .collect();
     let mut message = format!("no {wanted} is in flight from {from} to {to}");
     if !links_between(from, to).any(|(from, to)| world.can_send(from, to)) {
-        message.push_str(": one that is sent to a node that is down, or over a cut link, is lost");
+        message.push_str(&format!(": {WHY_LOST}"));
     } else if !similar_messages.is_empty() {
         message.push_str(&format!("; try {}", format_quoted_list(&similar_messages)));
     }
