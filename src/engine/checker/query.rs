@@ -33,6 +33,19 @@ impl Goal {
         }
     }
 
+    /// For a goal such as "A is chosen for slot 2", returns the slot and the other command that is
+    /// already chosen for it, if any. In correct Paxos, that makes the goal unreachable.
+    pub(super) fn other_chosen_command(&self, start: &State) -> Option<(Slot, CommandId)> {
+        let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(name))) = *self
+        else {
+            return None;
+        };
+        let (chosen, _) = start.history().chosen_commands_in_slot(slot).next()?;
+        let is_final = start.world.context().is_correct_paxos()
+            && !start.monitor.has_deviated_from_correct_paxos();
+        (is_final && chosen.name() != name).then_some((slot, chosen))
+    }
+
     /// For a goal such as "A is chosen for slot 2", returns A if it will never be proposed for that
     /// slot, which makes the goal unreachable.
     ///

@@ -167,14 +167,18 @@ fn fallback_search(start: &State, goal: &Goal) -> BreadthFirstSearch {
 }
 
 /// Returns a leader that gets a proposal directly in `actions`, although no running replica can
-/// send it one in `start`.
+/// send it one at that point of the run.
 fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId> {
-    actions.iter().find_map(|action| {
-        let Action::Propose(proposal) = action else {
-            return None;
-        };
-        Some(proposal.leader).filter(|&leader| !start.world.can_get_proposals(leader))
-    })
+    let mut world = start.world.clone();
+    for action in actions {
+        if let Action::Propose(proposal) = action
+            && !world.can_get_proposals(proposal.leader)
+        {
+            return Some(proposal.leader);
+        }
+        world.apply(action).ok()?;
+    }
+    None
 }
 
 /// Finds the outages that keep the goal out of reach. It repairs one at a time, and blames an

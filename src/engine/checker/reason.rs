@@ -70,6 +70,8 @@ use super::query::Goal;
 /// Why a goal can't be reached. A field called `asked` is a pvalue from the question.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Reason {
+    /// This command is chosen for this slot, and the question asks for another one.
+    SlotTaken(Slot, CommandId),
     /// No replica will propose this command again: see [`Goal::command_never_proposed_again`].
     AlreadyPerformed(CommandId),
     /// This acceptor is asked to vote, but is not in the initial configuration.
@@ -169,6 +171,9 @@ pub struct BallotRange {
 impl Reason {
     /// Returns the simplest reason why no run from `start` reaches `goal`, if one is known.
     pub fn find(start: &State, goal: &Goal) -> Option<Self> {
+        if let Some((slot, command)) = goal.other_chosen_command(start) {
+            return Some(Self::SlotTaken(slot, command));
+        }
         if let Some(command) = goal.command_never_proposed_again(start) {
             return Some(Self::AlreadyPerformed(command));
         }
@@ -204,7 +209,8 @@ impl Reason {
             | Self::AlreadyProposed { .. }
             | Self::BallotAbandoned(_)
             | Self::NoMoreP2a { .. } => false,
-            Self::AlreadyVoted { .. }
+            Self::SlotTaken(..)
+            | Self::AlreadyVoted { .. }
             | Self::AlreadyAdopted { .. }
             | Self::Chosen { .. }
             | Self::EveryQuorumReports { .. }

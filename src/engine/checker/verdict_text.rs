@@ -143,7 +143,7 @@ impl VerdictWriter<'_> {
             return Some(format!("In that state, a higher ballot {rule}."));
         }
         let named = join_with_and(next.quorum.members().iter());
-        Some(format!("A higher ballot that hears only from {named} {rule}."))
+        Some(format!("In that state, a higher ballot that hears only from {named} {rule}."))
     }
 
     fn write_yes(&self, actions: &[Action]) -> VerdictText {
@@ -341,6 +341,9 @@ impl VerdictWriter<'_> {
 impl VerdictWriter<'_> {
     fn explain_reason(&self, reason: &Reason) -> String {
         match *reason {
+            Reason::SlotTaken(slot, command) => {
+                format!("{command} is already chosen for slot {slot}, and that is final.")
+            }
             Reason::AlreadyPerformed(command) => format!(
                 "Every replica has performed {command}, and answers a repeated request from its results."
             ),

@@ -135,7 +135,9 @@ impl Case {
     fn statements_hold(&self, reason: &Reason) -> bool {
         let world = &self.start.world;
         match *reason {
-            Reason::AlreadyPerformed(_) | Reason::StandbyAcceptor(_) => false,
+            Reason::SlotTaken(..) | Reason::AlreadyPerformed(_) | Reason::StandbyAcceptor(_) => {
+                false
+            }
             Reason::TwoCommandsInBallot([one, other]) => {
                 let differ = one.ballot == other.ballot && one.command != other.command;
                 differ && self.is_asked(one) && self.is_asked(other)

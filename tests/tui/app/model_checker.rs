@@ -89,7 +89,9 @@ fn found_run_plays_one_step_a_second_and_stops_at_its_conclusion() {
 fn chosen_command_is_final_across_a_restart() {
     let run = run_of(&format!("{A_IS_CHOSEN}; restart A1"));
     let verdict = ask(&mut Tui::run(&run), "B is chosen for slot 1");
-    assert!(verdict.starts_with(PLAIN_NO) && verdict.ends_with("no disk is wiped."));
+    assert!(
+        verdict.starts_with("No. A is already chosen") && verdict.ends_with("no disk is wiped.")
+    );
 }
 
 #[test]
