@@ -12,6 +12,7 @@ use super::action::Action;
 use super::network::Envelope;
 use super::process::Event;
 use super::step::Step;
+use super::world::World;
 use crate::engine::protocol::{
     Ballot, ClientBranch, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message,
     PhaseRequest, ProcessId,
@@ -24,7 +25,8 @@ pub struct MessageCost {
     /// that is already chosen, those messages are charged to its election, not to the command.
     pub messages: u64,
     /// The latency in message delays, or `None` while unfinished. A command lasts from the client's
-    /// first request to the first response, and an election from the `p1a` to the adoption.
+    /// first request, or from a direct proposal to a leader, to the first response. An election
+    /// lasts from the `p1a` to the adoption.
     pub message_delays_to_complete: Option<u32>,
     /// How many of a command's message delays its proposal spent waiting for an election.
     pub election_delays: u32,
@@ -65,6 +67,20 @@ pub struct RunCosts {
 }
 
 impl RunCosts {
+    /// Returns the costs of the initial state `world`. With the option `start: run`, the leaders
+    /// have already sent their `p1a` messages.
+    pub fn new(world: &World) -> Self {
+        let mut costs = Self::default();
+        for envelope in world.network().all_copies() {
+            let network_hops = u32::from(!envelope.is_local(world.cluster()));
+            costs.arrival_times.insert(Arc::new(envelope.clone()), network_hops);
+            if let Message::P1a { ballot } = envelope.message {
+                costs.election_cost_mut(ballot).messages += u64::from(network_hops);
+            }
+        }
+        costs
+    }
+
     /// Adds the costs of `step`, which must be the next step of the run.
     pub fn observe(&mut self, step: &Step) {
         let world = &step.after.world;
@@ -134,7 +150,9 @@ impl RunCosts {
                 self.command_cost_mut(command).record_finish_time(now);
             }
             HandlerBranch::Leader(LeaderBranch::ProposeNew { command, .. }) => {
-                self.command_cost_mut(command).proposed_at.get_or_insert(now);
+                let cost = self.command_cost_mut(command);
+                cost.record_start_time(now);
+                cost.proposed_at.get_or_insert(now);
             }
             HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })
                 if step.handler_branches().any(is_adoption) =>

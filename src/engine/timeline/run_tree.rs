@@ -485,7 +485,7 @@ impl Node {
             line: Arc::default(),
             undo_position: UndoGroupPosition::Ungrouped,
             marks: imbl::Vector::new(),
-            costs_checkpoint: None,
+            costs_checkpoint: Some(Arc::new(RunCosts::new(world))),
             clock_before_step: None,
             clock_after_step: None,
             message_queue: MessageQueue::new(world),
