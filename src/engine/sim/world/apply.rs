@@ -2,10 +2,13 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::{NotEnabled, World};
 use crate::engine::protocol::{
-    AcceptorId, Ballot, ClientId, Command, CommandId, Configuration, HandlerOutput, LeaderId,
-    LeaderStart, Message, Op, ProcessId, ReplicaId, Slot, StableField, interceptors,
+    AcceptorId, Ballot, ClientId, Command, CommandId, Configuration, HandlerBranch, HandlerOutput,
+    LeaderId, LeaderStart, Message, Op, ProcessId, ReplicaBranch, ReplicaId, Slot, StableField,
+    interceptors,
 };
 use crate::engine::sim::setup::check_options;
 use crate::engine::sim::{
@@ -433,8 +436,9 @@ impl World {
         !correct_world.is_ok_and(|correct_world| correct_world.processes().eq(self.processes()))
     }
 
-    /// Returns `true` if correct Paxos would not have produced `events` and `after` from this world
-    /// and `action`. A bug that is enabled but has no effect is not a deviation. A disk wipe is
+    /// Returns `true` if correct Paxos would not have sent the messages of `events`, or not have
+    /// left the processes as in `after`, given this world and `action`. It is no deviation if a bug
+    /// only takes another branch, or sends the same messages in another order. A disk wipe is
     /// outside Paxos's fault model, so it is compared with a plain restart.
     pub(crate) fn step_deviates_from_correct_paxos(
         &self,
@@ -450,7 +454,8 @@ impl World {
         let Ok(correct_events) = correct_world.apply(&action.with_wipe_as_restart()) else {
             return false;
         };
-        correct_events != events || !correct_world.processes().eq(after.processes())
+        visible_effects(&correct_events) != visible_effects(events)
+            || !correct_world.processes().eq(after.processes())
     }
 
     /// Returns a copy with no bugs, the default fields in stable storage, and intersecting quorums.
@@ -465,4 +470,14 @@ impl World {
         }
         world
     }
+}
+
+/// Returns the messages that `events` send, sorted, and the configurations that they install. A
+/// replica derives its configurations from its decisions, so its stored state doesn't show them.
+fn visible_effects(events: &[Event]) -> (Vec<&Envelope>, Vec<&HandlerBranch>) {
+    let messages = events.iter().filter_map(Event::sent_message).sorted();
+    let reconfigurations = events.iter().filter_map(Event::handler_branch).filter(|branch| {
+        matches!(branch, HandlerBranch::Replica(ReplicaBranch::Reconfigure { .. }))
+    });
+    (messages.collect(), reconfigurations.collect())
 }

@@ -83,7 +83,7 @@ pub(crate) fn replay_without_bug(
     let replay = BugFreeReplayPlan::new(run).ok_or(InputError::NoStepAffectedByBug)?;
     let mut plan = Plan::queued(replay.actions);
     plan.append_to_last_caption(&format!(
-        "The rule that prevents this failure: {}.",
+        "The rule that this step broke: {}.",
         replay.restored_rule
     ));
     let mut view = view.clone();
