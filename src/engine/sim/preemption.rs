@@ -52,9 +52,15 @@ pub fn plan_preemption(world: &World, target: LeaderId) -> Result<Vec<Action>, C
     let takeover = TakeoverGoal { target, ballot, rival: pick_rival(world, target)? };
     let mut world = world.clone();
     let mut plan = Vec::new();
+    let mut takeover_length = None;
     while let Some(action) = takeover.next_action(&world) {
+        if takeover.has_rival_won(&world) {
+            takeover_length.get_or_insert(plan.len());
+        }
         if plan.len() == MAX_PLAN_STEPS || world.apply(&action).is_err() {
-            return Err(CannotPreempt::BrokenProtocol(ballot));
+            // With the bug `AcceptLower`, the rival wins, but no acceptor rejects the target.
+            plan.truncate(takeover_length.ok_or(CannotPreempt::BrokenProtocol(ballot))?);
+            break;
         }
         plan.push(action);
     }
@@ -91,13 +97,18 @@ struct TakeoverGoal {
 impl TakeoverGoal {
     /// Returns the next step toward the goal, or `None` once it is reached.
     fn next_action(&self, world: &World) -> Option<Action> {
-        let rival = world.leader_state(self.rival);
-        if rival.active && rival.ballot_num > self.ballot {
+        if self.has_rival_won(world) {
             return self.next_action_preempting_target(world);
         }
+        let rival = world.leader_state(self.rival);
         let step = find_leader_internal_delivery(world, self.rival)
             .or_else(|| self.next_rival_scout_action(world));
         Some(step.unwrap_or_else(|| self.rival_election_action(rival)))
+    }
+
+    fn has_rival_won(&self, world: &World) -> bool {
+        let rival = world.leader_state(self.rival);
+        rival.active && rival.ballot_num > self.ballot
     }
 
     /// Returns the action that starts the rival's next election.
