@@ -336,17 +336,21 @@ pub enum BugGroup {
     Progress,
 }
 
-impl BugGroup {
-    /// Returns a sentence about what can go wrong with a bug of this group.
+impl Bug {
+    /// Returns a sentence about what can go wrong with this bug.
     pub const fn harm(self) -> &'static str {
-        match self {
-            Self::Storage
-            | Self::Acceptors
-            | Self::Leaders
-            | Self::Quorums
-            | Self::Reconfiguration => "Two different commands can be decided for one slot.",
-            Self::Results => "The logs agree, but a client can get a wrong result.",
-            Self::Progress => "Paxos stays safe, but a command may never be decided.",
+        match self.group() {
+            // An acceptor that keeps all its votes still reports the one in the higher ballot.
+            _ if matches!(self, Self::AcceptNoRaise) => {
+                "With state reduction, two different commands can be decided for one slot."
+            }
+            BugGroup::Storage
+            | BugGroup::Acceptors
+            | BugGroup::Leaders
+            | BugGroup::Quorums
+            | BugGroup::Reconfiguration => "Two different commands can be decided for one slot.",
+            BugGroup::Results => "The logs agree, but a client can get a wrong result.",
+            BugGroup::Progress => "Paxos stays safe, but a command may never be decided.",
         }
     }
 }

@@ -112,7 +112,7 @@ fn menu_shows_the_title_name_and_harm_of_each_bug() {
         assert_eq!(bug.group() == BugGroup::Progress, is_safe, "{bug}");
         let mut tui = sandbox();
         tui.press("!").paste(bug.name());
-        let last_word = bug.group().harm().rsplit(' ').next().unwrap();
+        let last_word = bug.harm().rsplit(' ').next().unwrap();
         for (width, height) in [(80, 24), (120, 36)] {
             tui.resize(width, height).shows(bug.title());
             tui.shows(&format!("{bug}:")).shows(last_word);

@@ -4,7 +4,7 @@
 use super::Violation;
 use crate::engine::protocol::{
     AcceptorBranch, ClientBranch, ClientId, CommandId, HandlerBranch, KeyValueStore, Op, OpResult,
-    ProcessId, ProtocolContext, Replica, SharedMap, Slot, StableField,
+    ProcessId, ProtocolContext, Replica, SharedMap, SharedSet, Slot, StableField,
 };
 use crate::engine::sim::{Event, World};
 
@@ -85,9 +85,14 @@ fn check_accepts_only_promised(event: &Event, after: &World) -> Option<Violation
     Some(Violation::VoteInOtherBallot { acceptor: id, vote: pvalue, ballot_num: current })
 }
 
-/// For each `get`, the last write to its key that had completed when the `get` was submitted.
+/// The order of the clients' requests and responses, as far as a stale read depends on it.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(super) struct PrecedingWrites(SharedMap<CommandId, CommandId>);
+pub(super) struct PrecedingWrites {
+    /// The commands that have had a response. The clients forget theirs when they restart.
+    completed: SharedSet<CommandId>,
+    /// For each `get`, the last write to its key that had completed when the `get` was submitted.
+    by_read: SharedMap<CommandId, CommandId>,
+}
 
 impl PrecedingWrites {
     /// Records the write that precedes a new `get`, or checks the first response to a `get`.
@@ -106,32 +111,32 @@ impl PrecedingWrites {
         };
         match branch {
             ClientBranch::Request { command } if before.context().command(command).is_none() => {
-                self.0.insert(command, last_completed_write(after, command)?);
+                self.by_read
+                    .insert(command, last_completed_write(after, &self.completed, command)?);
                 None
             }
             ClientBranch::Response { command, first: true } => {
-                check_read_is_fresh(after, client, command, *self.0.get(&command)?)
+                self.completed.insert(command);
+                check_read_is_fresh(after, client, command, *self.by_read.get(&command)?)
             }
             ClientBranch::Request { .. } | ClientBranch::Response { .. } => None,
         }
     }
 }
 
-/// If `read` is a `get`, returns the last write to its key for which a client has a response.
-fn last_completed_write(world: &World, read: CommandId) -> Option<CommandId> {
+/// If `read` is a `get`, returns the last write to its key among the `completed` commands.
+fn last_completed_write(
+    world: &World,
+    completed: &SharedSet<CommandId>,
+    read: CommandId,
+) -> Option<CommandId> {
     let context = world.context();
     let Op::Get { key } = &context.command(read)?.op else {
         return None;
     };
-    let is_completed = |command: &CommandId| {
-        world.clients().iter().any(|client| client.state.responses.contains_key(command))
-    };
-    world
-        .most_advanced_replica()
-        .log
-        .iter()
-        .copied()
-        .rfind(|&command| written_key(context, command) == Some(key) && is_completed(&command))
+    world.most_advanced_replica().log.iter().copied().rfind(|&command| {
+        written_key(context, command) == Some(key) && completed.contains(&command)
+    })
 }
 
 fn written_key(context: &ProtocolContext, command: CommandId) -> Option<&String> {

@@ -8,7 +8,7 @@ use itertools::{Itertools, iproduct};
 use super::possibilities::PossibleFutures;
 use crate::engine::protocol::{
     AcceptorId, Bug, Leader, LeaderId, OnLowerP2b, PValue, Phase, QuorumTally, Replica, ReplicaId,
-    Slot,
+    Slot, StableField,
 };
 use crate::engine::sim::World;
 
@@ -129,8 +129,11 @@ fn is_liveness_rule_disabled(world: &World) -> bool {
     let options = &world.context().options;
     let is_liveness_bug = |bug: &Bug| bug.violated_invariants().is_empty();
     // With `NoTiebreak`, every ballot names `L0`, so a preempted leader may ping the wrong rival.
+    // A leader that forgets its `ballot_num` may be preempted by its own earlier ballot, and then
+    // answers its own pings forever.
     options.lower_p2b == OnLowerP2b::Exit
         || options.has_bug(Bug::NoTiebreak)
+        || !options.survives_crash(StableField::LeaderBallotNum)
         || options.bugs.iter().any(is_liveness_bug)
 }
 

@@ -153,7 +153,7 @@ pub(crate) fn bug_picker(options: &ProtocolOptions) -> Picker {
             .with_group(bug.group().to_string())
             .with_phrasings(vec![bug.name().to_owned()])
             .with_keywords(bug.name().replace('_', " "))
-            .with_detail(format!("`{bug}`: {}\n\n{}", bug.help_text(), bug.group().harm()))
+            .with_detail(format!("`{bug}`: {}\n\n{}", bug.help_text(), bug.harm()))
     });
     Picker::new("Turn a bug on or off", entries.collect()).with_filtering_enabled()
 }
