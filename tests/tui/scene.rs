@@ -18,7 +18,7 @@ fn giveaways(scene: &Scene<'_>) -> Vec<&'static str> {
     let mut tallies = picture.nodes.iter().flat_map(|node| &node.tally);
     let giveaways = [
         ("rejection", picture.messages.iter().any(is_marked_as_rejection)),
-        ("quorum", picture.sides.iter().any(|side| side.quorum.is_some())),
+        ("quorum", picture.sides.iter().any(|side| side.quorums.is_some())),
         ("tally", tallies.any(|tally| tally.has_changed)),
         ("progress", scene.progress.is_some()),
         ("next", scene.narration.iter().any(|line| line.topic == StatusLineTopic::Next)),

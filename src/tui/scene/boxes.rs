@@ -154,12 +154,13 @@ pub(super) fn side_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<SideV
     let (view, world) = (input.view, input.run.world());
     let side = |(index, processes): (usize, Vec<ProcessId>)| {
         let is_up_on_this_side = |process| processes.contains(&process) && world.is_up(process);
-        let quorum =
-            world.current_quorum(Phase::Two).with_replies_where(|id| is_up_on_this_side(id.into()));
+        let quorums = [Phase::One, Phase::Two].map(|phase| {
+            world.current_quorum(phase).with_replies_where(|id| is_up_on_this_side(id.into()))
+        });
         SideView {
             processes,
             is_largest: index == 0,
-            quorum: story.marks_rejections_and_quorums.then_some(quorum),
+            quorums: story.marks_rejections_and_quorums.then_some(quorums),
         }
     };
     let by_size = partition_sides(view, world).into_iter().enumerate();
@@ -194,9 +195,15 @@ fn badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
     if !world.is_up(process) {
         return Some(NodeBadge::Crashed);
     }
-    if world.is_slow(process) {
+    let role_badge = role_badge(world, process);
+    // A slow leader's border still shows that it is active, but only its badge shows a preemption.
+    if world.is_slow(process) && role_badge != Some(NodeBadge::Preempted) {
         return Some(NodeBadge::Slow);
     }
+    role_badge
+}
+
+fn role_badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
     match process {
         ProcessId::Leader(id) => {
             let leader = &world.leader(id)?.state;

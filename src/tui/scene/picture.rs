@@ -166,8 +166,9 @@ pub struct SideView {
     pub processes: Vec<ProcessId>,
     /// Whether it has the most machines. In a tie, only one side counts as the largest.
     pub is_largest: bool,
-    /// Its running acceptors, counted toward a quorum. `None` if the screen hides quorums.
-    pub quorum: Option<QuorumTally>,
+    /// Its running acceptors, counted toward the quorums of phase 1 and phase 2. `None` if the
+    /// screen hides quorums.
+    pub quorums: Option<[QuorumTally; 2]>,
 }
 
 /// A message to draw.

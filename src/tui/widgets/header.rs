@@ -37,7 +37,7 @@ pub(super) fn draw(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
         return;
     }
     match scene.safety {
-        SafetyStatus::AgreementViolated(_) => draw_violation_header(scene, area, buf),
+        SafetyStatus::AgreementViolated(_) => draw_violation_header(app, scene, area, buf),
         SafetyStatus::Holds
         | SafetyStatus::InvariantViolated(_)
         | SafetyStatus::ViolatedEarlier(_) => {
@@ -46,16 +46,15 @@ pub(super) fn draw(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     }
 }
 
-fn draw_violation_header(scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
+fn draw_violation_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     let inner = area.inner(Margin::new(1, 0));
-    let position = format_step_position(&scene.history);
-    let text = first_fitting_text(
-        scene.safety.wordings(scene.history.view),
-        inner.width - display_width(&position) - 1,
-    );
+    let mut right = Line::from(format_step_position(&scene.history));
+    right.extend(save_warning_spans(app));
+    let room = inner.width.saturating_sub(right.width() as u16 + 1);
+    let text = first_fitting_text(scene.safety.wordings(scene.history.view), room);
     buf.set_style(area, VIOLATION);
     Line::from(text).render(inner, buf);
-    Line::from(position).right_aligned().render(inner, buf);
+    right.right_aligned().render(inner, buf);
 }
 
 /// Draws the header of free play. The verdicts get room first, then the title and the headline.
@@ -172,8 +171,13 @@ fn warning_spans(app: &App, history: &RunHistory<'_>) -> Vec<Span<'static>> {
             [Phase::One, Phase::Two].map(|phase| history.world().current_quorum(phase).size());
         spans.push(Span::raw(format!("  quorums {first}, {second}")));
     }
-    if app.save_error().is_some() {
-        spans.extend([Span::raw("  "), Span::styled(" not saved ", SELECTED)]);
-    }
+    spans.extend(save_warning_spans(app));
     spans
+}
+
+fn save_warning_spans(app: &App) -> Vec<Span<'static>> {
+    match app.save_error() {
+        Some(_) => vec![Span::raw("  "), Span::styled(" not saved ", SELECTED)],
+        None => Vec::new(),
+    }
 }

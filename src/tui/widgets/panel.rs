@@ -467,6 +467,9 @@ pub(super) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Lin
             row(ballot.to_string(), theme::leader_style(ballot.leader), cost)
         }),
     );
+    if history.world().context().options.garbage_collection {
+        lines.push(Line::styled("Not counted: progress and collect.", DIM));
+    }
     lines
 }
 
@@ -564,6 +567,11 @@ impl<'a> TimedRunMetrics<'a> {
             (measurement.name, value)
         };
         // The first measurement is the total number of commands, which the panel leaves out.
-        self.measurements().to_list().into_iter().skip(1).map(row).collect()
+        let mut rows: Vec<_> = self.measurements().to_list().into_iter().skip(1).map(row).collect();
+        if self.now > PLOTTED_DURATION {
+            let period = format!("the last {} s", PLOTTED_DURATION.as_secs());
+            rows.insert(0, ("Measured over", Span::raw(period)));
+        }
+        rows
     }
 }

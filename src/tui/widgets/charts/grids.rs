@@ -57,10 +57,10 @@ pub(crate) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
             Span::raw(slot.to_string())
         }
     });
-    let chosen = grid.chosen.iter().map(|commands| chosen_cell_span(history, commands));
+    let chosen = grid.chosen.iter().map(|commands| chosen_cell_span(history, commands, cell_width));
     let replicas = history.world().cluster().replicas().zip(&grid.rows).map(|(replica, row)| {
         let label = Span::styled(replica.to_string(), BOLD);
-        let cells = row.iter().map(|cell| log_cell_span(history, *cell));
+        let cells = row.iter().map(|cell| log_cell_span(history, *cell, cell_width));
         log_row(label, cells, cell_width)
     });
     let mut text = Text::from(log_row(Span::styled("Log", BOLD), slots, cell_width));
@@ -110,24 +110,36 @@ fn log_cell_width(history: &RunHistory<'_>) -> u16 {
     (widest + 3).clamp(MIN_LOG_CELL_WIDTH, MAX_LOG_CELL_WIDTH)
 }
 
-pub(super) fn chosen_cell_span(history: &RunHistory<'_>, commands: &[CommandId]) -> Span<'static> {
+pub(super) fn chosen_cell_span(
+    history: &RunHistory<'_>,
+    commands: &[CommandId],
+    cell_width: u16,
+) -> Span<'static> {
     match *commands {
-        [] => log_cell_span(history, LogCell::Empty),
-        [command] => log_cell_span(history, LogCell::Performed(command)),
+        [] => log_cell_span(history, LogCell::Empty, cell_width),
+        [command] => log_cell_span(history, LogCell::Performed(command), cell_width),
         _ => Span::styled("!!", VIOLATION),
     }
 }
 
-pub(super) fn log_cell_span(history: &RunHistory<'_>, cell: LogCell) -> Span<'static> {
-    let name = |command| history.view.command_name(command);
+/// Returns the text of `cell`. If it doesn't fit in `cell_width` columns, including a gap, the name
+/// is shortened. Without its `?` or `()`, a command would read as performed.
+pub(super) fn log_cell_span(
+    history: &RunHistory<'_>,
+    cell: LogCell,
+    cell_width: u16,
+) -> Span<'static> {
+    let name = |command, mark_width: u16| {
+        truncate(&history.view.command_name(command), cell_width.saturating_sub(mark_width + 1))
+    };
     match cell {
         LogCell::Empty => Span::styled("·", DIM),
-        LogCell::Proposed(command) => Span::raw(format!("{}?", name(command))),
+        LogCell::Proposed(command) => Span::raw(format!("{}?", name(command, 1))),
         LogCell::Decided(command) | LogCell::ToPerformAgain(command) => {
-            Span::styled(format!("({})", name(command)), BOLD)
+            Span::styled(format!("({})", name(command, 2)), BOLD)
         }
         LogCell::Performed(command) => {
-            Span::styled(name(command), theme::command_colors(command).as_fill())
+            Span::styled(name(command, 0), theme::command_colors(command).as_fill())
         }
     }
 }
@@ -139,7 +151,7 @@ fn first_unperformed_cell_legend(
 ) -> Option<Line<'static>> {
     grid.rows.iter().flatten().find_map(|cell| {
         let meaning = cell.legend_text()?;
-        let text = log_cell_span(history, *cell);
+        let text = log_cell_span(history, *cell, u16::MAX);
         Some(Line::styled(format!("{text} = {meaning}"), DIM))
     })
 }

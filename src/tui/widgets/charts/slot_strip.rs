@@ -112,7 +112,10 @@ impl<'a> SlotStrip<'a> {
             return Line::default();
         }
         let cells = self.grid.chosen.iter();
-        self.row("chosen", cells.map(|commands| chosen_cell_span(self.history, commands)))
+        self.row(
+            "chosen",
+            cells.map(|commands| chosen_cell_span(self.history, commands, self.cell_width)),
+        )
     }
 
     /// Returns the `cells` of `replica`, and adds the symbols that need explaining to `legend`.
@@ -167,7 +170,7 @@ impl<'a> SlotStrip<'a> {
                 (Span::styled(format!("-{command}-"), DIM), Some("skipped"))
             }
             LogCell::Empty if is_gap(replica, slot) => (Span::raw(""), None),
-            _ => (log_cell_span(self.history, cell), cell.legend_text()),
+            _ => (log_cell_span(self.history, cell, self.cell_width), cell.legend_text()),
         }
     }
 

@@ -105,9 +105,14 @@ impl ThroughputPlot<'_> {
     fn draw_bars(&self, scale: Rect, area: Rect, buf: &mut Buffer) {
         let columns = u32::from(area.width);
         let time_of = |column| self.time_range.start + self.plotted_duration() * column / columns;
+        // The count of an unfinished second would look like a dip.
+        let end = match self.quantity {
+            PlotQuantity::Throughput => Duration::from_secs(self.now.as_secs()),
+            PlotQuantity::Latency => self.now,
+        };
         let heights: Vec<f64> = (0..columns)
             .map(|column| time_of(column)..time_of(column + 1))
-            .take_while(|interval| interval.end <= self.now)
+            .take_while(|interval| interval.end <= end)
             .map(|interval| self.clock.metrics().bar_height(self.quantity, interval))
             .collect();
         let top = round_up_scale(heights.iter().copied().fold(0.0, f64::max));

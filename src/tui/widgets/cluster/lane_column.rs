@@ -57,8 +57,13 @@ impl LaneColumn {
         let (direction, area) = match layout.partition_side_of(other_end).cmp(&side) {
             Ordering::Less => (Direction::Left, columns.first()),
             Ordering::Greater => (Direction::Right, columns.last()),
-            // The cut links don't split the cluster into sides, so there is no wall.
-            Ordering::Equal => return Some(column),
+            // The cut links don't split the cluster into sides, so there is no wall. The message
+            // stays where it was before its link was cut.
+            Ordering::Equal => {
+                let [anchor, other_end] =
+                    MessageState::Deliverable.anchor_and_other_end(message.envelope);
+                return Self::at_anchor(layout, anchor, other_end);
+            }
         };
         Some(Self {
             process: anchor,

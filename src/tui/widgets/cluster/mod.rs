@@ -161,8 +161,8 @@ fn draw_caption_row(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
     let above = |Rect { x, width, .. }| Rect { x, width, ..row };
     if layout.sides.len() > 1 {
         for side in &layout.sides {
-            if let Some(quorum) = side.view.quorum {
-                quorum_label(quorum, side.area.width).centered().render(above(side.area), buf);
+            if let Some(quorums) = side.view.quorums {
+                quorum_label(quorums, side.area.width).centered().render(above(side.area), buf);
             }
         }
         return;
@@ -180,10 +180,14 @@ fn draw_caption_row(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
     }
 }
 
-fn quorum_label(quorum: QuorumTally, width: u16) -> Line<'static> {
-    let (status, style) =
-        if quorum.is_reached() { ("quorum", HEALTHY) } else { ("no quorum", FAULT) };
-    let (available, members) = (quorum.replies().count(), quorum.members().count());
+fn quorum_label([phase1, phase2]: [QuorumTally; 2], width: u16) -> Line<'static> {
+    let (status, style) = match (phase1.is_reached(), phase2.is_reached()) {
+        (true, true) => ("quorum", HEALTHY),
+        (true, false) => ("no phase 2 quorum", FAULT),
+        (false, true) => ("no phase 1 quorum", FAULT),
+        (false, false) => ("no quorum", FAULT),
+    };
+    let (available, members) = (phase2.replies().count(), phase2.members().count());
     let count = format!("{status}: {available} of {members}");
     let texts = [format!("{count} acceptors"), count, status.to_owned()];
     Line::styled(first_fitting_text(texts, width), style.patch(BOLD))

@@ -89,7 +89,7 @@ impl<'a> SequenceFigure<'a> {
         let mut processes = shown_processes_and_all_leaders(history);
         processes.retain(|process| {
             matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
-                || is_involved_in_steps(history.run, step_numbers.clone(), *process)
+                || is_involved_in_steps(history, step_numbers.clone(), *process)
         });
         Ok(Self {
             history,

@@ -11,13 +11,14 @@
 
 use std::ops::RangeInclusive;
 
+use itertools::{Itertools, chain};
 use ratatui::text::{Line, Span};
 
 use super::lifelines::{
     DiagramEntry, Lifelines, MIN_LIFELINE_SPACING, delivered_or_dropped_message,
-    delivers_late_reply,
+    delivers_late_reply, shown_losses,
 };
-use crate::engine::narration::{HideableConcept, summarize_step};
+use crate::engine::narration::{HideableConcept, join_with_and, summarize_step};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Detail, Envelope, Step};
 use crate::engine::timeline::RunTree;
@@ -44,7 +45,7 @@ pub(crate) fn sequence_diagram_lines(
     let margin = StepMargin::new(history.run, step_numbers.clone());
     let width = usize::from(width).saturating_sub(margin.width());
     let mut processes = shown_processes_and_all_leaders(history);
-    processes.retain(|process| is_involved_in_steps(history.run, step_numbers.clone(), *process));
+    processes.retain(|process| is_involved_in_steps(history, step_numbers.clone(), *process));
     let fits = |count: usize| count * MIN_LIFELINE_SPACING + MIN_CAPTION_WIDTH <= width;
     if !fits(processes.len()) {
         processes.retain(|process| !matches!(process, ProcessId::Client(_)));
@@ -90,16 +91,18 @@ pub(super) fn shown_processes_and_all_leaders(history: &RunHistory<'_>) -> Vec<P
     history.world().cluster().processes().filter(is_shown).collect()
 }
 
-/// Returns `true` if `process` acts, or is the sender of the message, in any of the steps in
-/// `step_numbers`.
+/// Returns `true` if `process` acts, is the sender of the message, or misses a message in any of
+/// the steps in `step_numbers`.
 pub(super) fn is_involved_in_steps(
-    run: &RunTree,
+    history: &RunHistory<'_>,
     step_numbers: RangeInclusive<u32>,
     process: ProcessId,
 ) -> bool {
-    step_numbers
-        .filter_map(|number| run.step_at(number))
-        .any(|step| step.action.involved_processes().any(|id| id == process))
+    step_numbers.filter_map(|number| history.run.step_at(number)).any(|step| {
+        let mut messages = chain(delivered_or_dropped_message(step), shown_losses(history, step));
+        step.action.involved_processes().any(|id| id == process)
+            || messages.any(|envelope| envelope.to == process)
+    })
 }
 
 /// Returns `number`, right-aligned, and highlighted if it is the current step.
@@ -164,19 +167,17 @@ pub(super) fn caption_of_steps(
         ),
     };
     let makes_pvalue_chosen = |step: &&Step| step.after.monitor.newly_chosen_pvalue().is_some();
-    let lost = steps
-        .iter()
-        .flat_map(|step| step.lost_messages())
-        .filter(|envelope| view.shows_message(envelope))
-        .last();
+    let lost = steps.iter().flat_map(|step| shown_losses(history, step)).collect_vec();
     let note = if matches!(step.action.class(), ActionClass::Loss(_)) {
         Span::styled(" lost", BOLD)
     } else if delivers_late_reply(step) {
         Span::styled(" not needed", DIM)
     } else if steps.iter().any(makes_pvalue_chosen) && view.shows_concept(HideableConcept::Chosen) {
         Span::styled(" chosen", BOLD)
-    } else if let Some(Envelope { to, message, .. }) = lost {
-        Span::styled(format!(" ({} to {to} lost)", message.kind()), BOLD)
+    } else if !lost.is_empty() {
+        let kinds = join_with_and(lost.iter().map(|envelope| envelope.message.kind()).unique());
+        let receivers = join_with_and(lost.iter().map(|envelope| envelope.to).unique());
+        Span::styled(format!(" ({kinds} to {receivers} lost)"), BOLD)
     } else {
         return line;
     };

@@ -80,6 +80,14 @@ pub(super) fn delivered_or_dropped_message(step: &Step) -> Option<&Envelope> {
     step.action.envelope().filter(|_| !is_duplication)
 }
 
+/// Returns the messages that are lost as `step` sends them, except those that the view hides.
+pub(super) fn shown_losses<'a>(
+    history: &RunHistory<'_>,
+    step: &'a Step,
+) -> impl Iterator<Item = &'a Envelope> {
+    step.lost_messages().filter(|envelope| history.view.shows_message(envelope))
+}
+
 /// Returns `true` if `envelope` is a promise or a vote that its leader no longer waits for.
 pub(super) fn is_late_reply(world: &World, envelope: &Envelope) -> bool {
     let ProcessId::Leader(id) = envelope.to else {
@@ -238,9 +246,9 @@ impl<'a> Canvas<'a> {
     /// Marks the receiver of each message that is lost in the step that sends it.
     fn mark_losses(&mut self, entries: &[DiagramEntry<'_>]) {
         for (row, entry) in entries_with_start_rows(entries) {
-            let lost = entry.steps().iter().flat_map(|step| step.lost_messages());
-            let shown = lost.filter(|envelope| self.lifelines.history.view.shows_message(envelope));
-            for column in shown.filter_map(|envelope| self.lifelines.column(envelope.to)) {
+            let history = self.lifelines.history;
+            let lost = entry.steps().iter().flat_map(|step| shown_losses(history, step));
+            for column in lost.filter_map(|envelope| self.lifelines.column(envelope.to)) {
                 self.cells[row + entry.height() - 1][column] = LOSS_MARK;
             }
         }
