@@ -7,9 +7,10 @@ use std::time::Duration;
 use strum::VariantArray;
 
 use crate::engine::protocol::{
-    Cluster, Configuration, Phase, ProtocolContext, ProtocolOption, ProtocolOptions, StableField,
+    Cluster, Configuration, OnPreempted, Phase, ProtocolContext, ProtocolOption, ProtocolOptions,
+    QuorumTally, StableField,
 };
-use crate::engine::sim::{BackOff, MembershipChange, TimingSettings};
+use crate::engine::sim::{BackOff, MembershipChange, TimingSettings, World};
 use crate::engine::wording::format_count;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Key, Move, OptionsMenuValues};
@@ -56,11 +57,14 @@ pub struct OptionsMenu {
     original: OptionsMenuValues,
     /// What the user has picked, [without its consequences](OptionsMenuValues::with_consequences).
     draft: OptionsMenuValues,
+    /// The run's quorums of phase 1 and phase 2, which a reconfiguration may have changed.
+    current_quorums: [QuorumTally; 2],
 }
 
 impl OptionsMenu {
-    pub(crate) fn new(options: OptionsMenuValues) -> Self {
-        Self { selected: 0, original: options.clone(), draft: options }
+    pub(crate) fn new(options: OptionsMenuValues, world: &World) -> Self {
+        let current_quorums = [Phase::One, Phase::Two].map(|phase| world.current_quorum(phase));
+        Self { selected: 0, original: options.clone(), draft: options, current_quorums }
     }
 
     /// Returns the index of the selected row.
@@ -72,7 +76,7 @@ impl OptionsMenu {
     pub fn rows(&self) -> Vec<(&'static str, OptionRow)> {
         let draft = &self.draft.with_consequences();
         let groups = [
-            ("Cluster", cluster_rows(draft.cluster, &draft.protocol)),
+            ("Cluster", cluster_rows(draft.cluster, &draft.protocol, self.quorums_with(draft))),
             ("Reconfiguration", reconfiguration_rows(draft)),
             ("Timed mode", timed_mode_rows(draft)),
             ("Display", vec![outcome_row(draft.shows_outcome)]),
@@ -120,6 +124,15 @@ impl OptionsMenu {
         sentences
     }
 
+    /// Returns the quorums of phase 1 and phase 2 that the run has once `draft` is applied.
+    fn quorums_with(&self, draft: &OptionsMenuValues) -> [QuorumTally; 2] {
+        if !draft.differs_in_cluster_or_quorums(&self.original) {
+            return self.current_quorums;
+        }
+        let context = ProtocolContext::new(draft.cluster, draft.protocol.clone());
+        [Phase::One, Phase::Two].map(|phase| context.quorum(phase, Configuration::Initial))
+    }
+
     fn selected_row(&self) -> OptionRow {
         let (_heading, row) = self.rows().swap_remove(self.selected);
         row
@@ -134,16 +147,16 @@ impl OptionsMenu {
     }
 }
 
-fn cluster_rows(cluster: Cluster, protocol: &ProtocolOptions) -> Vec<OptionRow> {
+fn cluster_rows(
+    cluster: Cluster,
+    protocol: &ProtocolOptions,
+    quorums: [QuorumTally; 2],
+) -> Vec<OptionRow> {
+    let quorum_help = &describe_quorums(quorums);
     vec![
-        OptionRow::new(
-            "Acceptors",
-            cluster.acceptors,
-            describe_quorums(cluster, protocol),
-            acceptor_count_adjuster(),
-        ),
-        quorum_row(Phase::One, cluster, protocol),
-        quorum_row(Phase::Two, cluster, protocol),
+        OptionRow::new("Acceptors", cluster.acceptors, quorum_help, acceptor_count_adjuster()),
+        quorum_row(Phase::One, cluster, protocol, quorum_help),
+        quorum_row(Phase::Two, cluster, protocol, quorum_help),
         OptionRow::new(
             "Leaders",
             cluster.leaders,
@@ -171,13 +184,12 @@ fn cluster_rows(cluster: Cluster, protocol: &ProtocolOptions) -> Vec<OptionRow> 
     ]
 }
 
-fn quorum_row(phase: Phase, cluster: Cluster, protocol: &ProtocolOptions) -> OptionRow {
+fn quorum_row(phase: Phase, cluster: Cluster, protocol: &ProtocolOptions, help: &str) -> OptionRow {
     let (label, size) = match phase {
         Phase::One => ("Phase 1 quorum", protocol.phase1_quorum),
         Phase::Two => ("Phase 2 quorum", protocol.phase2_quorum),
     };
     let value = size.map_or_else(|| "majority".to_owned(), |size| size.to_string());
-    let help = describe_quorums(cluster, protocol);
     OptionRow::new(label, value, help, move |OptionsMenu { draft, .. }, direction| {
         let majority = u32::from(cluster.acceptors / 2 + 1);
         let adjusted = size.unwrap_or(majority).saturating_add_signed(direction.sign().into());
@@ -231,6 +243,7 @@ fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
         |menu, _| menu.draft.is_timed ^= true,
     )];
     rows.extend(delay_and_loss_rows(timing));
+    rows.push(back_off_row(options));
     rows.extend(leader_timer_rows(timing));
     rows.push(OptionRow::new(
         "Seed",
@@ -279,18 +292,33 @@ fn delay_and_loss_rows(timing: &TimingSettings) -> Vec<OptionRow> {
     ]
 }
 
+/// In a duel, a preempted leader retries before any timeout, so the row reads "retry at once".
+/// Choosing another value ends the duel.
+fn back_off_row(options: &OptionsMenuValues) -> OptionRow {
+    let shown = effective_back_off(options);
+    let help = "A preempted leader retries at once, after a fixed timeout, or after one that \
+                doubles with each preemption (AIMD).";
+    OptionRow::new("Back-off", shown.label(), help, move |menu, direction| {
+        let OptionsMenu { original, draft, .. } = menu;
+        let picked = wrapping_neighbor(BackOff::VARIANTS, shown, direction);
+        (draft.timing.back_off, draft.protocol.on_preempted) =
+            if picked == effective_back_off(original) {
+                (original.timing.back_off, original.protocol.on_preempted)
+            } else {
+                (picked, OnPreempted::Wait)
+            };
+    })
+}
+
+const fn effective_back_off(options: &OptionsMenuValues) -> BackOff {
+    match options.protocol.on_preempted {
+        OnPreempted::Rescout => BackOff::AtOnce,
+        OnPreempted::Wait => options.timing.back_off,
+    }
+}
+
 fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
     vec![
-        OptionRow::new(
-            "Back-off",
-            timing.back_off.label(),
-            "A preempted leader retries at once, after a fixed timeout, or after one that doubles \
-             with each preemption (AIMD).",
-            |menu, direction| {
-                let back_off = &mut menu.draft.timing.back_off;
-                *back_off = wrapping_neighbor(BackOff::VARIANTS, *back_off, direction);
-            },
-        ),
         OptionRow::new(
             "Base timeout",
             format_millis(timing.timeout),
@@ -340,8 +368,11 @@ fn protocol_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
 
 fn stable_storage_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
     let row = |field: StableField| {
-        let is_stable = protocol.stable.contains(&field);
-        let value = if is_stable { "on disk" } else { "lost" };
+        let value = match (protocol.stable.contains(&field), protocol.survives_crash(field)) {
+            (true, true) => "on disk",
+            (true, false) => "lost (bug)",
+            (false, _) => "lost",
+        };
         let help = if field == StableField::ReplicaProposals {
             "Whether a replica's proposals survive a crash. Safety does not require it.".to_owned()
         } else {
@@ -408,14 +439,11 @@ fn format_millis(duration: Duration) -> String {
     format!("{} ms", duration.as_millis())
 }
 
-fn describe_quorums(cluster: Cluster, protocol: &ProtocolOptions) -> String {
-    let context = ProtocolContext::new(cluster, protocol.clone());
-    let quorums =
-        [Phase::One, Phase::Two].map(|phase| context.quorum(phase, Configuration::Initial));
-    let [phase1, phase2] = quorums.map(|quorum| quorum.size());
-    let acceptors = usize::from(cluster.acceptors);
+fn describe_quorums(quorums: [QuorumTally; 2]) -> String {
+    let [phase1, phase2] = quorums.map(QuorumTally::size);
+    let acceptors = quorums[0].members().count();
     if !quorums.iter().all(|quorum| quorum.needs_bare_majority()) {
-        let overlap = if context.quorums_intersect() {
+        let overlap = if phase1 + phase2 > acceptors {
             "They always overlap, which is all that safety needs."
         } else {
             "They need not overlap, so two commands can be chosen for one slot."
