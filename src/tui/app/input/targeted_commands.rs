@@ -12,7 +12,8 @@ use itertools::{Itertools, chain};
 use super::command::{AppCommand, ImpossibleChange, NodeTargets, TargetedCommand, Targets};
 use super::key::{KeyGroup, KeyScope};
 use crate::engine::protocol::{
-    CommandId, Leader, LeaderId, Message, OnPreempted, Phase, ProcessId, ProtocolOptions, Slot,
+    Ballot, CommandId, Leader, LeaderId, Message, OnPreempted, Phase, ProcessId, ProtocolOptions,
+    Slot,
 };
 use crate::engine::sim::{
     Action, ClientRequest, CommandArgument, DirectProposal, Envelope, Machine, OptionChange,
@@ -314,11 +315,13 @@ pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, ImpossibleChange> 
         actions.push(submit_new_command(world).ok_or(ImpossibleChange::CannotStartDuel)?);
     }
     // Proposals reach `first` before `second`, so `first` is the earlier to send a p2a. Give
-    // `first` the lower ballot, so that the acceptors reject that p2a.
+    // `first` the lower ballot, so that the acceptors reject that p2a. It must still be above all
+    // earlier ballots. Otherwise `first` would be rejected, retry, and end up above `second`.
+    let seqnum = first_unused_round(world);
     if world.current_leader().is_none_or(|leader| leader.id != first) {
-        actions.push(Action::StartElection(first));
+        actions.push(Action::StartElectionWith(Ballot { seqnum, leader: first }));
     }
-    actions.push(Action::StartElection(second));
+    actions.push(Action::StartElectionWith(Ballot { seqnum, leader: second }));
     let mut plan = Plan::immediate(actions);
     // A p2a that is already in flight would be delivered before the new p1a messages, and the slot
     // would be decided. Queue the p1a messages ahead of it.
@@ -326,6 +329,14 @@ pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, ImpossibleChange> 
         plan.queued = p1a_deliveries(world.clone(), &plan.immediate, second);
     }
     Ok(plan)
+}
+
+/// Returns the lowest round (a ballot's `seqnum`) above those of all elections so far.
+fn first_unused_round(world: &World) -> u32 {
+    let leaders = world.leaders().iter().filter(|leader| leader.state.has_scouted);
+    let promises = world.acceptors().iter().filter_map(|acceptor| acceptor.state.ballot_num);
+    let highest = chain(leaders.map(|leader| leader.state.ballot_num), promises).max();
+    highest.map_or(0, |ballot| ballot.seqnum.saturating_add(1))
 }
 
 /// Returns the deliveries of the p1a messages that `leader` has in flight after `actions`.
