@@ -66,7 +66,7 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
             Targets::Messages { .. }
                 if displayed_messages(input.run, input.view).next().is_none() =>
             {
-                Err(InputError::NoMessageInFlight)
+                Err(InputError::no_message_on_screen(world))
             }
             Targets::Nodes(_) | Targets::Messages { .. } | Targets::PartitionSide => Ok(()),
         },
@@ -74,7 +74,7 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
             if !matches!(input.screen, ScreenKind::Page(_))
                 && world.deliverable_messages().next().is_none() =>
         {
-            Err(InputError::NoMessageInFlight)
+            Err(InputError::NothingToDeliver)
         }
         AppCommand::ToggleDuel => Ok(plan_duel_toggle(input.run.state()).map(drop)?),
         AppCommand::StartRivalCommands => Ok(plan_rival_commands(input.run).map(drop)?),

@@ -3,7 +3,7 @@
 use super::command::{AppCommand, ImpossibleChange};
 use super::key::Key;
 use super::keymap::KeyBinding;
-use crate::engine::sim::{CannotPreempt, InvalidTiming, NotEnabled, SetupError};
+use crate::engine::sim::{CannotPreempt, InvalidTiming, NotEnabled, SetupError, World};
 use crate::engine::syntax::{ActionError, FileError};
 use crate::lesson::ActionNotAllowed;
 
@@ -49,6 +49,8 @@ pub(crate) enum InputError {
     NameInsteadOfDigit,
     #[error("No message is in flight.")]
     NoMessageInFlight,
+    #[error("The messages in flight are hidden here.")]
+    MessagesAreHidden,
     #[error("Expected a name, as in `save next-year`.")]
     ExpectedName,
     #[error("Expected a leader, as in: preempt L0")]
@@ -96,12 +98,10 @@ pub(crate) enum InputError {
     )]
     CannotReconfigure,
     #[error(
-        "This run's reconfiguration names its acceptors, so their number can't change. Go back to before it, or press <kbd>z</kbd> to start over."
+        "This run's reconfiguration names its acceptors, so their number can change only before it."
     )]
     ReconfigurationNamesAcceptors,
-    #[error(
-        "Nothing has changed, because step {number} can't happen in that cluster: {action} Go back to before it, or press <kbd>z</kbd> to start over."
-    )]
+    #[error("Nothing has changed, because step {number} can't happen in that cluster: {action}")]
     StepImpossibleInNewCluster { number: u32, action: String },
     #[error("A rival has already taken over.")]
     AlreadyPreempted,
@@ -123,7 +123,7 @@ pub(crate) enum InputError {
     NoAnswerSelected,
     #[error("No choice is numbered {0}.")]
     NoSuchChoice(u8),
-    #[error("This page shows no message that could be delivered.")]
+    #[error("No message on screen can be delivered.")]
     NothingToDeliver,
     #[error("Pick a message first: type its digit, or select it with the arrows.")]
     NoMessageSelected,
@@ -143,6 +143,16 @@ pub(crate) enum InputError {
     NoSavedRuns,
     #[error(transparent)]
     InvalidFile(#[from] FileError),
+}
+
+impl InputError {
+    /// Returns the error for a key that needs a message, if the screen shows none of `world`.
+    pub(crate) fn no_message_on_screen(world: &World) -> Self {
+        match world.network().all_copies().next() {
+            Some(_) => Self::MessagesAreHidden,
+            None => Self::NoMessageInFlight,
+        }
+    }
 }
 
 fn describe_command(command: &AppCommand) -> String {

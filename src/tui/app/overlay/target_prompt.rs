@@ -271,7 +271,7 @@ impl TargetPrompt {
         match self.selected_command() {
             Ok(AppCommand::Apply(actions)) => actions.iter().map(describe).collect(),
             Ok(AppCommand::Preempt(leader)) => {
-                format!("another leader starts an election with a ballot above {leader}'s.")
+                format!("let another leader take over from {leader}.")
             }
             Ok(AppCommand::Isolate(side)) => {
                 let has_client = side.iter().copied().any(is_client);

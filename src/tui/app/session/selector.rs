@@ -70,7 +70,8 @@ pub(crate) fn neighbor_of_next_message(
 ) -> Result<Envelope, InputError> {
     let (messages, next) = (messages_by_box(scene_input), scene_input.next_message());
     let position = messages.iter().position(|&message| Some(message) == next);
-    let index =
-        direction.next_selection(position, messages.len()).ok_or(InputError::NoMessageInFlight)?;
+    let index = direction
+        .next_selection(position, messages.len())
+        .ok_or_else(|| InputError::no_message_on_screen(scene_input.run.world()))?;
     Ok(messages[index].clone())
 }
