@@ -74,6 +74,8 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
             if self.signals.take_resumed() {
                 self.terminal = None;
                 self.needs_redraw = true;
+                // Otherwise autoplay would race to make up for the time spent suspended.
+                self.last_tick = Instant::now();
             }
             if self.needs_redraw || self.app.needs_frequent_ticks() {
                 self.draw()?;

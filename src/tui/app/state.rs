@@ -180,11 +180,11 @@ impl App {
         let before = self.session().map(StepAndFrame::of);
         let result = if let Some(search_result) = self.overlays.advance_search() {
             open::search_result(&mut self.workspace, search_result)
-        } else if let (None, Ok(session)) = (self.overlays.current(), self.workspace.session_mut())
+        } else if !self.is_session_covered()
+            && let Ok(session) = self.workspace.session_mut()
         {
             session.tick(elapsed).map(|()| FollowUp::Nothing)
         } else {
-            // An open overlay pauses the session.
             Ok(FollowUp::Nothing)
         };
         self.animate_step_from(before);
@@ -796,11 +796,15 @@ impl App {
     /// Returns `true` if the screen is changing without input, so that [`Self::tick`] must be
     /// called for every redraw.
     pub fn needs_frequent_ticks(&self) -> bool {
-        let changes_without_input = match self.overlay() {
-            Some(overlay) => matches!(overlay, Overlay::Search(_)),
-            None => self.session().is_some_and(Session::changes_without_input),
-        };
-        changes_without_input || self.animator.is_running()
+        let is_searching = matches!(self.overlay(), Some(Overlay::Search(_)));
+        let is_playing = !self.is_session_covered()
+            && self.session().is_some_and(Session::changes_without_input);
+        is_searching || is_playing || self.animator.is_running()
+    }
+
+    /// Returns `true` while an overlay or the blank screen hides the session, which then waits.
+    const fn is_session_covered(&self) -> bool {
+        self.overlay().is_some() || self.is_screen_blanked
     }
 
     fn checker_verdict_if_at_start(&self) -> Option<String> {
