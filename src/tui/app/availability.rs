@@ -7,7 +7,7 @@
 use super::input::targeted_commands::{plan_duel_toggle, plan_rival_commands};
 use super::input::{AppCommand, InputError, Menu, Move, OptionsMenuValues, Targets};
 use super::session::Session;
-use super::session::free_play::{UnsafeSetting, options};
+use super::session::free_play::{UnsafeSetting, experiment, options};
 use super::workspace::Workspace;
 use crate::engine::sim::next_client_request;
 use crate::engine::timeline::RunTree;
@@ -26,11 +26,12 @@ pub(super) fn check_available(
         }
         (_, Err(_)) if works_on_home_screen(command) => Ok(()),
         (_, Err(no_run)) => Err(no_run),
-        // These need two leaders. If a lesson's page has only one, its experiment adds another, so
-        // the check runs on a temporary experiment.
-        (AppCommand::ToggleDuel | AppCommand::StartRivalCommands, Ok(session)) => {
-            session.read_as_free_play(|play| check_preconditions(command, &play.scene_input()))
-        }
+        // These need two leaders, so they add one if a lesson's page has only one.
+        (AppCommand::ToggleDuel | AppCommand::StartRivalCommands, Ok(session)) => session
+            .read_as_free_play(|play| {
+                let enlarged = experiment::with_second_leader(play);
+                check_preconditions(command, &enlarged.as_ref().unwrap_or(play).scene_input())
+            }),
         (_, Ok(session)) => check_preconditions(command, &session.scene_input()),
     }
 }

@@ -274,15 +274,13 @@ impl App {
             Apply(actions) => return interventions::apply(workspace, actions),
             Heal => return interventions::apply(workspace, vec![Action::Heal]),
             Preempt(leader) => {
-                workspace.change_run_or_fork(|play| interventions::preempt(play, leader))?;
+                workspace.change_run_with_rival(|play| interventions::preempt(play, leader))?;
             }
-            ToggleDuel => return workspace.change_run_or_fork(interventions::toggle_duel),
+            ToggleDuel => return workspace.change_run_with_rival(interventions::toggle_duel),
             StartRivalCommands => {
-                return workspace.change_run_or_fork(interventions::start_rival_commands);
+                return workspace.change_run_with_rival(interventions::start_rival_commands);
             }
-            Isolate(side) => {
-                workspace.change_run_or_fork(|play| interventions::isolate(play, &side))?;
-            }
+            Isolate(side) => interventions::isolate(workspace, &side)?,
             ApplyOptions(values) => return self.apply_options(&values),
             SetCaption(text) => workspace.change_run_or_fork(|play| {
                 play.set_caption(&text);

@@ -6,6 +6,7 @@
 use paxoscope::lesson::LessonProgress;
 use paxoscope::tui::app::Effect;
 
+use super::timed_mode::play_for_seconds;
 use crate::common::screen::{Tui, lesson};
 
 use crate::tui::fixtures::{DrawnScreen, without_whitespace};
@@ -178,7 +179,7 @@ fn experiment_continues_the_sequence_diagram_or_the_plot_of_its_slide() {
 
     tui.enter("j", "29");
     tui.press_until("page-down", 20, |tui| tui.frame().timed_part.is_some());
-    tui.press("c L 1 g").wait(15_000);
+    play_for_seconds(tui.press("c L 1 g"), 4);
     tui.shows("5 s: L1 crashes");
     assert_eq!(plot_outline(&tui), "#_#");
     tui.press("t").shows("Acceptor A0");

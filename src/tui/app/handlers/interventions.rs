@@ -13,9 +13,9 @@ use crate::tui::app::availability::counterexample_to_suggest;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::input::targeted_commands::{
-    is_duel_on, isolation_action, plan_duel_toggle, plan_rival_commands,
+    is_duel_on, isolation_action, leader_on, plan_duel_toggle, plan_rival_commands,
 };
-use crate::tui::app::session::free_play::FreePlay;
+use crate::tui::app::session::free_play::{FreePlay, options};
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::displayed_messages;
 
@@ -56,11 +56,17 @@ pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> UpdateRe
     let session = workspace.session_mut()?;
     if session.guide().is_some_and(|guide| guide.task_allows_together(&actions)) {
         session.apply_in_task(actions)?;
+    } else if actions.iter().any(is_leader_crash) {
+        workspace.change_run_with_rival(|play| play.apply_plan(&Plan::immediate(actions)))?;
     } else {
         workspace.change_run_or_fork(|play| play.apply_plan(&Plan::immediate(actions)))?;
     }
     let notice = "Press <kbd>B</kbd> to see a run in which this bug breaks Paxos.";
     Ok(FollowUp::notice_if(injects_bug && counterexample_to_suggest(workspace).is_some(), notice))
+}
+
+fn is_leader_crash(action: &Action) -> bool {
+    matches!(*action, Action::Crash(machine) if leader_on(machine).is_ok())
 }
 
 /// Takes the first step by which a rival takes over from `leader`, and queues the remaining steps.
@@ -90,16 +96,29 @@ pub(crate) fn start_rival_commands(play: &mut FreePlay) -> UpdateResult {
     )))
 }
 
-pub(crate) fn isolate(play: &mut FreePlay, side: &BTreeSet<Machine>) -> Result<(), InputError> {
-    let partition = isolation_action(play.run().world(), side)?;
-    play.apply_plan(&Plan::immediate(vec![partition]))
+/// Cuts `side` off from the rest of the cluster.
+pub(crate) fn isolate(
+    workspace: &mut Workspace,
+    side: &BTreeSet<Machine>,
+) -> Result<(), InputError> {
+    let cut_off = |play: &mut FreePlay| {
+        let partition = isolation_action(play.run().world(), side)?;
+        play.apply_plan(&Plan::immediate(vec![partition]))
+    };
+    if side.iter().any(|&machine| leader_on(machine).is_ok()) {
+        workspace.change_run_with_rival(cut_off)
+    } else {
+        workspace.change_run_or_fork(cut_off)
+    }
 }
 
 pub(crate) fn toggle_duel(play: &mut FreePlay) -> UpdateResult {
     play.apply_plan(&plan_duel_toggle(play.run().state())?)?;
-    Ok(FollowUp::notice(if is_duel_on(play.run().world()) {
-        "Two leaders compete for an open slot. <kbd>Space</kbd> follows the duel; <kbd>D</kbd> ends it."
-    } else {
-        "The duel is over: the next leader that is preempted stays passive."
-    }))
+    if is_duel_on(play.run().world()) {
+        return Ok(FollowUp::notice(
+            "Two leaders compete for an open slot. <kbd>Space</kbd> follows the duel; <kbd>D</kbd> ends it.",
+        ));
+    }
+    options::stop_retrying_at_once(play)?;
+    Ok(FollowUp::notice("The duel is over: the next leader that is preempted stays passive."))
 }

@@ -31,11 +31,12 @@ pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -
     Ok(follow_up)
 }
 
-/// Replaces the run with a new sandbox that has the same settings. This is the reset for a run that
+/// Replaces the run with a new one that has the same settings. This is the reset for a run that
 /// can't simply be rewound, such as one that has used half of its size limit.
 pub(crate) fn fresh_run(workspace: &mut Workspace) -> UpdateResult {
-    let settings = workspace.session()?.read_as_free_play(options::latest_settings);
-    let fresh = options::fresh_sandbox(&settings)?;
+    let session = workspace.session()?;
+    let fresh = session
+        .read_as_free_play(|play| options::fresh_run(play, &options::latest_settings(play)))?;
     let notice = options::reset_notice(&fresh, "among the saved runs");
     workspace.replace(fresh.into());
     Ok(FollowUp::Notice(notice))

@@ -178,8 +178,7 @@ impl Session {
         Ok(Guide::new(frames_for_page(lesson, page)?, AfterLastFrame::CloseSession).into())
     }
 
-    /// Returns a new experiment on the page that is on screen, or `None` in free play. If the page
-    /// has only one leader, the experiment adds a second leader if it can.
+    /// Returns a new experiment on the page that is on screen, or `None` in free play.
     pub(super) fn fork(&self) -> Option<Self> {
         let guide = self.guide()?;
         let mut fork = Self::from(experiment::from_lesson_frame(guide.frame(), guide.run()));

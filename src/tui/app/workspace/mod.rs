@@ -12,7 +12,7 @@ use std::time::Duration;
 use super::effect::Effect;
 use super::input::InputError;
 use super::library::{ContentLibrary, SaveData, SaveFileKey};
-use super::session::free_play::{FreePlay, resume};
+use super::session::free_play::{FreePlay, experiment, resume};
 use super::session::{Session, load_scenario};
 use crate::engine::syntax::{FileError, Lesson, Scenario};
 use autosaver::Autosaver;
@@ -156,6 +156,27 @@ impl Workspace {
             self.autosaver.mark_unsaved();
         }
         Ok(result)
+    }
+
+    /// Like [`Self::change_run_or_fork`], for a change after which another leader should be able to
+    /// take over. If the run comes from a page that has only one leader, first adds a second.
+    pub(super) fn change_run_with_rival<T>(
+        &mut self,
+        change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
+    ) -> Result<T, InputError> {
+        // Only one branch carries over to the new cluster, so an open experiment keeps its file.
+        if let Some(mut play) = self.session()?.free_play().and_then(experiment::with_second_leader)
+        {
+            let result = change(&mut play)?;
+            self.replace_with_what_if(play.into());
+            return Ok(result);
+        }
+        self.change_run_or_fork(|play| {
+            if let Some(enlarged) = experiment::with_second_leader(play) {
+                *play = enlarged;
+            }
+            change(play)
+        })
     }
 
     /// Loads `text`, the saved run `file_stem`, up to its first error. If the file has an error, or

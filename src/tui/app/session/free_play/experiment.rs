@@ -6,7 +6,7 @@ use super::origin::Origin;
 use super::visibility::Visibility;
 use super::{FreePlay, UnsafeSetting};
 use crate::engine::narration::{HideableConcept, ViewItem, ViewOptions};
-use crate::engine::protocol::LeaderStart;
+use crate::engine::protocol::{Cluster, LeaderId, LeaderStart};
 use crate::engine::syntax::{FileError, Scenario};
 use crate::engine::timeline::{BugFreeReplayPlan, Plan, Replay, RunTree, run_from_scenario};
 use crate::lesson::LessonFrame;
@@ -26,20 +26,18 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
     }
 
     let looks_like_sandbox = frame.view.shows_concept(SandboxDetails);
-    let mut origin = Origin::Page {
+    let origin = Origin::Page {
         start: run.step_number(),
         frame: Box::new(frame.clone()),
         keeps_page_layout: !is_task && !looks_like_sandbox,
     };
-    // If the page has only one leader, add another that can take over after a crash.
-    let run = match replay_with_second_leader(run) {
-        Some(replay) => {
-            origin.renumber_steps_for(&replay);
-            replay.run
-        }
-        None => run.clone(),
-    };
-    FreePlay::new(&title, run, Visibility::new(view, origin))
+    let mut visibility = Visibility::new(view, origin);
+    let shows_process = run.world().cluster().processes().any(|id| frame.view.shows_process(id));
+    let is_only_text = !shows_process && frame.panels.is_empty() && frame.timed_part.is_none();
+    if is_only_text {
+        visibility.switch_to_sandbox_layout();
+    }
+    FreePlay::new(&title, run.clone(), visibility)
 }
 
 /// Creates an experiment on a generated `run`, with `plan` recorded for the user to step through.
@@ -91,17 +89,28 @@ pub(crate) fn replay_without_bug(
     generated("Replay without the bug", replay.run, view, &plan, None)
 }
 
-/// Replays `run` with a passive second leader. Returns `None` if it already has a second leader, or
-/// if adding one would change what happens.
-fn replay_with_second_leader(run: &RunTree) -> Option<Replay> {
+/// Returns `play` with a passive second leader, if it comes from a page that has only one. Returns
+/// `None` otherwise, or if adding a leader would change what has happened.
+pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
+    let (run, page) = (play.run(), &play.origin().frame()?.run);
     let mut setup = run.setup().clone();
-    let has_lone_leader = setup.cluster.leaders == 1 && !setup.cluster.is_colocated;
+    let has_lone_leader = |cluster: Cluster| cluster.leaders == 1 && !cluster.is_colocated;
     // In timed mode, the new leader would time out and start an election.
     let would_be_passive = setup.options.start == LeaderStart::Idle && run.clock().is_none();
-    if !has_lone_leader || !would_be_passive {
+    if !(has_lone_leader(setup.cluster)
+        && has_lone_leader(page.setup().cluster)
+        && would_be_passive)
+    {
         return None;
     }
     setup.cluster.leaders += 1;
-    let replay = Replay::new(run, &setup).ok()?;
-    replay.reaches_step(run.step_number()).then_some(replay)
+    let replay = Replay::new(&run.with_only_replayed_steps_ahead(), &setup).ok()?;
+    if !replay.reaches_step(run.step_number()) {
+        return None;
+    }
+    let mut origin = play.origin().clone();
+    origin.renumber_steps_for(&replay);
+    let mut visibility = Visibility::new(play.view().clone(), origin);
+    visibility.reveal_process(LeaderId(1).into());
+    Some(FreePlay::new(play.title(), replay.run, visibility))
 }

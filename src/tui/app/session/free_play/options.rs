@@ -2,10 +2,12 @@
 
 use itertools::{Itertools, chain};
 
-use super::FreePlay;
-use crate::engine::narration::join_with_and;
+use super::{FreePlay, experiment};
+use crate::engine::narration::{ViewOptions, join_with_and};
 use crate::engine::protocol::ProtocolOptions;
-use crate::engine::sim::{Action, Clock, OptionChange, Setup, next_client_request};
+use crate::engine::sim::{
+    Action, BackOff, Clock, OptionChange, Setup, TimingSettings, next_client_request,
+};
 use crate::engine::timeline::{Plan, RunTree};
 use crate::tui::app::input::{InputError, OptionsMenuValues};
 use crate::tui::app::library::DEFAULT_RUN_TITLE;
@@ -15,6 +17,15 @@ pub(crate) fn toggle_timed_mode(play: &mut FreePlay) -> Result<bool, InputError>
     play.pause();
     play.set_timing(play.timing().clone(), !play.is_timed())?;
     Ok(play.is_timed())
+}
+
+/// Makes the leaders of timed mode wait for a timeout, if they are set to retry at once.
+pub(crate) fn stop_retrying_at_once(play: &mut FreePlay) -> Result<(), InputError> {
+    if play.timing().back_off != BackOff::AtOnce {
+        return Ok(());
+    }
+    let timing = TimingSettings { back_off: BackOff::default(), ..play.timing().clone() };
+    play.set_timing(timing, play.is_timed())
 }
 
 pub(crate) fn menu_values(play: &FreePlay, shows_outcome: bool) -> OptionsMenuValues {
@@ -61,12 +72,20 @@ pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(
     play.apply_plan(&Plan::immediate(actions))
 }
 
-/// Returns a new sandbox with the cluster, the protocol options and the timing of `values`.
-pub(crate) fn fresh_sandbox(values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
+/// Returns a run without steps that has the cluster, the protocol options and the timing of
+/// `values`. It is an experiment if `play` is one, so that going back still leads to the lesson.
+pub(crate) fn fresh_run(
+    play: &FreePlay,
+    values: &OptionsMenuValues,
+) -> Result<FreePlay, InputError> {
     let run = RunTree::new(Setup::new(values.cluster, values.protocol.clone()))?;
-    let mut sandbox = FreePlay::sandbox(DEFAULT_RUN_TITLE, run);
-    sandbox.set_timing(values.timing.clone(), values.is_timed)?;
-    Ok(sandbox)
+    let mut fresh = if play.is_experiment() {
+        experiment::generated("Experiment", run, ViewOptions::default(), &Plan::default(), None)?
+    } else {
+        FreePlay::sandbox(DEFAULT_RUN_TITLE, run)
+    };
+    fresh.set_timing(values.timing.clone(), values.is_timed)?;
+    Ok(fresh)
 }
 
 /// Returns a sentence for each setting that breaks Paxos, with the key that repairs it. Settings

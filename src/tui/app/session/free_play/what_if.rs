@@ -14,7 +14,7 @@ use crate::tui::app::input::{InputError, OptionsMenuValues};
 pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
     if play.is_timed() {
         // Start afresh. A replay adds steps for new processes, so the recorded times wouldn't hold.
-        let mut what_if = options::fresh_sandbox(values)?;
+        let mut what_if = options::fresh_run(play, values)?;
         options::apply(&mut what_if, values)?;
         return Ok(what_if);
     }

@@ -4,7 +4,7 @@
 //! > now needs 3.
 
 use crate::engine::narration::{HideableConcept, ViewOptions, join_with_and};
-use crate::engine::protocol::{CommandId, Configuration, Phase, ProcessId, QuorumTally};
+use crate::engine::protocol::{CommandId, Configuration, Phase, QuorumTally};
 use crate::engine::sim::World;
 use crate::engine::timeline::{MissingQuorum, Replay, RunTree, run_until_idle};
 use crate::engine::wording::format_count;
@@ -80,33 +80,16 @@ fn describe_cost_difference(
     // A command has a count of message delays only once its client has had the response.
     let (&command, _) =
         costs.iter().rfind(|(_, cost)| cost.message_delays_to_complete.is_some())?;
-    let [before, now] = [original, replayed].map(|run| count_messages(view, run, command));
+    let [before, now] = [original, replayed].map(|run| count_messages(run, command));
     let (name, before, now) = (view.command_name(command), before?, now?);
     (now != before).then(|| format!("{name} takes {now} messages instead of {before}."))
 }
 
 /// Returns the number of messages that `command` took, or `None` if it has had no response.
-fn count_messages(view: &ViewOptions, run: &RunTree, command: CommandId) -> Option<u64> {
+fn count_messages(run: &RunTree, command: CommandId) -> Option<u64> {
     let command = run.world().context().command_named(command.name())?;
     let cost = run.costs().commands.remove(&command)?;
-    let has_response = cost.message_delays_to_complete.is_some();
-    if !has_response {
-        return None;
-    }
-    // If a lesson has only one leader, the user's copy of its run has a hidden second leader. Leave
-    // out the messages to that leader, so that the count matches the lesson's.
-    let is_hidden_idle_leader = |process| match process {
-        ProcessId::Leader(id) => {
-            !view.shows_process(process) && run.world().leader_state(id).is_idle()
-        }
-        _ => false,
-    };
-    let hidden = run
-        .past_steps_newest_first()
-        .flat_map(|(_, step)| step.sent_messages())
-        .filter(|sent| sent.message.command() == Some(command) && is_hidden_idle_leader(sent.to))
-        .count();
-    cost.messages.checked_sub(hidden as u64)
+    cost.message_delays_to_complete.map(|_| cost.messages)
 }
 
 /// Describes a quorum that the replay has not reached: "L0 has 2 promises, but now needs 3."
