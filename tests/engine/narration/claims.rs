@@ -60,12 +60,14 @@ const STRONG_WORDS: [&str; 7] = ["nobody", "never", "ever", "only", "ignores", "
 type Claim = fn(&Step, &str) -> bool;
 
 /// Phrases, each with the check for a sentence that contains it.
-const CLAIMS: [(&str, Claim); 9] = [
+const CLAIMS: [(&str, Claim); 11] = [
     (" ignores", |step, _| has_no_effect(step) || mentions_garbage_collection(step)),
     ("will reject lower ballots", has_adopted_named_ballot),
     ("acceptors is up", too_few_acceptors_are_up),
     ("acceptors are up", too_few_acceptors_are_up),
     ("has a majority", is_adopted_by_quorum),
+    ("completing a majority", |step, _| is_accepted_by_majority(step)),
+    ("a majority of replicas has performed", is_performed_by_majority),
     ("no longer counts", |step, _| has_no_scout_or_commander_for_reply(step)),
     ("changes nothing", |step, _| has_no_effect(step) || mentions_garbage_collection(step)),
     ("must propose", |step, _| proposes_what_was_reported(step)),
@@ -304,6 +306,19 @@ fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
         let promises = step.after.history().acceptors_that_promised(ballot);
         promises.count() >= step.after.world.current_quorum(Phase::One).size()
     })
+}
+
+fn is_accepted_by_majority(step: &Step) -> bool {
+    let Message::P2a { pvalue } = step.action.envelope().unwrap().message else {
+        return false;
+    };
+    step.after.history().voters(&pvalue).count() * 2 > step.after.world.current_acceptors().count()
+}
+
+fn is_performed_by_majority(step: &Step, sentence: &str) -> bool {
+    let (replicas, slot) = (step.after.world.replicas(), numbers(sentence)[0]);
+    let caught_up = replicas.iter().filter(|replica| replica.state.slot_out.0 as usize >= slot);
+    caught_up.count() * 2 > replicas.len()
 }
 
 fn has_no_scout_or_commander_for_reply(step: &Step) -> bool {

@@ -2,9 +2,10 @@
 
 use std::sync::LazyLock;
 
-use paxoscope::engine::narration::{NARRATION_WIDTH, narrate_step};
-use paxoscope::engine::protocol::{Bug, StableField};
-use paxoscope::engine::sim::{ActionKind, Step};
+use itertools::Itertools;
+use paxoscope::engine::narration::{NARRATION_WIDTH, loss_note, narrate_step};
+use paxoscope::engine::protocol::{Bug, ProcessId, StableField};
+use paxoscope::engine::sim::{Action, ActionKind, Step};
 use unicode_width::UnicodeWidthStr;
 
 use crate::common::random_run::Schedule;
@@ -32,11 +33,69 @@ fn narration_is_accurate_and_rarely_exceeds_its_width() {
     assert!(lines.len() * 200 <= total, "of {total} lines: {lines:#?}");
 }
 
+/// Returns the receivers of the messages that `step` sends but doesn't leave in the network.
+fn receivers_of_lost_messages(step: &Step) -> impl Iterator<Item = ProcessId> {
+    let sent = step.sent_messages();
+    sent.filter(|sent| !step.after.world.can_send(sent.from, sent.to)).map(|sent| sent.to)
+}
+
+#[test]
+fn note_on_lost_messages_is_true() {
+    let mut note_count = 0;
+    for run in STEPS.chunk_by(|step, next| step.after.world == next.before.world) {
+        for (index, step) in run.iter().enumerate() {
+            let Some(note) = loss_note(run[..=index].iter().rev()) else {
+                continue;
+            };
+            note_count += 1;
+            let earlier = run[..index].iter().rev();
+            let claimed = note.split(' ').find_map(|word| word.parse::<usize>().ok());
+            let is_true = match step.action {
+                Action::Restart(machine) | Action::Wipe(machine) => {
+                    let outage =
+                        earlier.take_while(|step| !step.after.world.is_machine_up(machine));
+                    let lost = outage.flat_map(receivers_of_lost_messages);
+                    claimed == Some(lost.filter(|&to| machine.hosts(to)).count())
+                }
+                Action::Heal => {
+                    claimed <= Some(earlier.flat_map(receivers_of_lost_messages).count())
+                }
+                _ => receivers_of_lost_messages(step).any(|to| {
+                    step.after.world.is_up(to) != note.contains(&format!("{to} is down"))
+                }),
+            };
+            assert!(is_true, "{note} after {:?}", step.action);
+        }
+    }
+    assert!(note_count > 20, "{note_count}");
+}
+
+#[test]
+fn step_is_blamed_on_a_bug_only_if_a_process_or_a_message_differs() {
+    let mut run = Run::after_unchecked(
+        "options: (bugs: [ignore_pvalues])",
+        "elect L0; propose L0 1 A; propose L1 1 A; deliver all; elect L1; phase1 L1 A0; \
+         deliver L1>A1",
+    );
+    let harmless_takeover = run.play("deliver A1>L1").unwrap();
+    for step in STEPS.iter().chain([&harmless_takeover]) {
+        let Some(correct) = step.replay_without_bugs() else {
+            continue;
+        };
+        let [sent, correctly_sent] =
+            [step, &correct].map(|step| step.sent_messages().sorted().collect_vec());
+        let has_same_processes = step.after.world.processes().eq(correct.after.world.processes());
+        assert!(!has_same_processes || sent != correctly_sent, "{:?}", step.action);
+    }
+}
+
 #[test]
 #[ignore = "takes minutes, even with --release"]
 fn narration_is_accurate_in_thousands_of_runs() {
     for round in 1..40 {
-        random_steps(round * 101).iter().for_each(claims::check);
+        for step in random_steps(round * 101) {
+            claims::check(&step);
+        }
     }
 }
 
