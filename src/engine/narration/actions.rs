@@ -17,7 +17,7 @@ pub fn describe_upcoming_action(view: &ViewOptions, world: &World, action: &Acti
         _ => None,
     };
     let because = match reason {
-        Some(ElectionReason::First) => " because it knows of no earlier one",
+        Some(ElectionReason::First) => " because no leader is active",
         Some(ElectionReason::OnlyLeader) => " because there is no other leader",
         None => "",
     };
