@@ -94,7 +94,7 @@ pub(super) fn restored_links(world: &World, partition: &Partition) -> Option<Par
 
 fn restored_links_label(links: &Partition) -> String {
     let [larger, smaller] = &links.groups_by_size()[..] else {
-        return format!("These links are restored: {links}");
+        return "Some links are restored".to_owned();
     };
     format!("{} reconnected to {}", machines_with_is_or_are(smaller), join_with_and(larger))
 }

@@ -108,8 +108,11 @@ impl Tally {
         }
         let leader_before = step.before.world.leader_state(leader.id);
         let before = Self::of_request(view, &step.before, leader_before, request)?;
+        // A commander that ignores an old rejection keeps the vote that has overtaken it.
+        let keeps_counted = Self::of_request(view, &step.after, leader, request).is_some();
         let update = |&(acceptor, reply): &(AcceptorId, ReplyStatus)| match waitfor {
             Some(waitfor) if !waitfor.contains(acceptor) => (acceptor, ReplyStatus::Counted),
+            None if keeps_counted && reply == ReplyStatus::Counted => (acceptor, reply),
             None if envelope.from == acceptor.into() => (acceptor, ReplyStatus::Rejected),
             Some(_) | None => (acceptor, reply),
         };

@@ -4,7 +4,8 @@
 use super::ViewOptions;
 use super::cluster_notes::is_decided_at_a_replica;
 use crate::engine::protocol::{
-    AcceptorId, Ballot, CommandId, Configuration, LeaderId, Message, ProcessId, Slot,
+    AcceptorId, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch, LeaderId,
+    ProcessId, Slot,
 };
 use crate::engine::sim::{Action, Envelope, Step};
 
@@ -15,7 +16,7 @@ pub enum Milestone {
     Violation,
     /// This leader timed out waiting for a reply to its pings, and started an election.
     Timeout(LeaderId),
-    /// This process resent messages that got no reply, or asked for decisions that it had missed.
+    /// This process resent its requests, or asked for decisions that it had missed.
     Retransmission(ProcessId),
     /// The leader of this ballot became active.
     Elected(Ballot),
@@ -42,11 +43,10 @@ impl Milestone {
             Action::ResendP1a(leader, _) => return Some(Self::Retransmission(leader.into())),
             _ => {}
         }
-        let milestone_of_message =
-            |sent| Self::rejection(step, sent).or_else(|| Self::new_decision(step, sent));
         Self::election_result(step)
             .or_else(|| Self::new_configuration(step))
-            .or_else(|| step.sent_messages().find_map(milestone_of_message))
+            .or_else(|| step.sent_messages().find_map(|sent| Self::rejection(step, sent)))
+            .or_else(|| step.handler_branches().find_map(|branch| Self::new_decision(step, branch)))
     }
 
     /// Names the milestone in a few words, such as "L1 is elected with ballot 0.1".
@@ -104,11 +104,11 @@ impl Milestone {
             .then_some(Self::Rejection(acceptor, requested))
     }
 
-    fn new_decision(step: &Step, sent: &Envelope) -> Option<Self> {
-        let Message::Decision { slot, command } = sent.message else {
+    fn new_decision(step: &Step, branch: &HandlerBranch) -> Option<Self> {
+        let HandlerBranch::Commander(CommanderBranch::P2bQuorum { pvalue }) = *branch else {
             return None;
         };
-        let is_new = !is_decided_at_a_replica(&step.before.world, slot);
-        is_new.then_some(Self::Decision(slot, command))
+        let is_new = !is_decided_at_a_replica(&step.before.world, pvalue.slot);
+        is_new.then_some(Self::Decision(pvalue.slot, pvalue.command))
     }
 }

@@ -184,3 +184,16 @@ fn tally_says_enough_exactly_when_its_scout_or_commander_has_succeeded() {
         assert!(!shows_rejection || envelope.message.is_rejection(), "after `{action}`");
     }
 }
+
+#[test]
+fn tally_keeps_a_vote_that_has_overtaken_its_acceptors_rejection() {
+    let mut run = Run::after_unchecked(
+        "",
+        "elect L0; phase1 L0 A0 A1; propose L0 1 A; deliver L0>A2 p2a; deliver L0>A2 p1a; \
+         resend L0; deliver L0>A2 p2a; deliver A2>L0 p2b(0.0, 1)",
+    );
+    let step = run.play("deliver A2>L0 p2b(none, 1)").unwrap();
+    let leader = &step.after.world.leaders()[0].state;
+    let tally = Tally::new(&default_view(), &step.after, Some(&step), leader).unwrap();
+    assert_eq!(tally.remaining_text().as_deref(), Some("1 to go"));
+}

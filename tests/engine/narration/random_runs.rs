@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use itertools::Itertools;
 use paxoscope::engine::narration::{NARRATION_WIDTH, loss_note, narrate_step};
 use paxoscope::engine::protocol::{Bug, ProcessId, StableField};
-use paxoscope::engine::sim::{Action, ActionKind, Step};
+use paxoscope::engine::sim::{Action, ActionKind, Envelope, Step};
 use unicode_width::UnicodeWidthStr;
 
 use crate::common::random_run::Schedule;
@@ -58,7 +58,14 @@ fn note_on_lost_messages_is_true() {
                     claimed == Some(lost.filter(|&to| machine.hosts(to)).count())
                 }
                 Action::Heal => {
-                    claimed <= Some(earlier.flat_map(receivers_of_lost_messages).count())
+                    let partitioned =
+                        earlier.take_while(|step| step.after.world.partition().is_some());
+                    let count_on_cut_links = |step: &Step| {
+                        let is_cut =
+                            |sent: &&Envelope| !step.after.world.is_link_intact(sent.from, sent.to);
+                        step.sent_messages().filter(is_cut).count()
+                    };
+                    claimed == Some(partitioned.map(count_on_cut_links).sum())
                 }
                 _ => receivers_of_lost_messages(step).any(|to| {
                     step.after.world.is_up(to) != note.contains(&format!("{to} is down"))
@@ -78,6 +85,7 @@ fn step_is_blamed_on_a_bug_only_if_a_process_or_a_message_differs() {
          deliver L1>A1",
     );
     let harmless_takeover = run.play("deliver A1>L1").unwrap();
+    assert!(STEPS.iter().any(|step| step.replay_without_bugs().is_some()));
     for step in STEPS.iter().chain([&harmless_takeover]) {
         let Some(correct) = step.replay_without_bugs() else {
             continue;

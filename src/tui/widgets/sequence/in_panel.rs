@@ -175,9 +175,9 @@ pub(super) fn caption_of_steps(
     } else if steps.iter().any(makes_pvalue_chosen) && view.shows_concept(HideableConcept::Chosen) {
         Span::styled(" chosen", BOLD)
     } else if !lost.is_empty() {
-        let kinds = join_with_and(lost.iter().map(|envelope| envelope.message.kind()).unique());
+        let kind = lost.iter().map(|envelope| envelope.message.kind().name()).all_equal_value();
         let receivers = join_with_and(lost.iter().map(|envelope| envelope.to).unique());
-        Span::styled(format!(" ({kinds} to {receivers} lost)"), BOLD)
+        Span::styled(format!(" ({} to {receivers} lost)", kind.unwrap_or("messages")), BOLD)
     } else {
         return line;
     };
