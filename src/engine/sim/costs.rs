@@ -154,8 +154,15 @@ impl RunCosts {
                 cost.record_start_time(now);
                 cost.proposed_at.get_or_insert(now);
             }
+            // The old leader's decision may be on its way, and then the command waits for nothing.
             HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })
-                if step.handler_branches().any(is_adoption) =>
+                if step.handler_branches().any(is_adoption)
+                    && step
+                        .before
+                        .history()
+                        .decided_commands_in_slot(pvalue.slot)
+                        .next()
+                        .is_none() =>
             {
                 self.command_cost_mut(pvalue.command).record_wait_for_election(now);
             }

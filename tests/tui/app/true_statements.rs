@@ -91,7 +91,8 @@ fn side_of_a_partition_says_which_quorum_it_lacks() {
 fn options_menu_describes_the_acceptors_that_are_voting_and_the_disk_that_a_bug_erases() {
     let mut tui = scenario("cluster: (standby: 2), options: (window: 1)");
     tui.apply("elect L0; submit C0 reconfigure A0 A1 A2 A3 A4; deliver all");
-    tui.press("o").shows("A quorum is 3 of 5").press("right").shows("A quorum is 3 of 4");
+    tui.press("o down down down right up up up").shows("A quorum is 3 of 5");
+    tui.press("right").shows("A quorum is 3 of 4");
     sandbox_after("option bugs +amnesia").press("o up").shows("lost (bug)");
 }
 
@@ -148,6 +149,13 @@ fn election_costs_the_same_if_it_starts_before_the_first_step() {
     let costs = tui.apply("deliver all").run_tree().costs().elections;
     let cost = costs.values().next().unwrap();
     assert_eq!((cost.messages, cost.message_delays_to_complete), (6, Some(2)));
+}
+
+#[test]
+fn command_is_not_said_to_wait_for_an_election_that_follows_its_decision() {
+    let mut tui = sandbox();
+    let costs = tui.press("> > p enter end").repeat("space", 5).run_tree().costs().commands;
+    assert_eq!(costs.values().next().unwrap().election_delays, 0);
 }
 
 #[test]

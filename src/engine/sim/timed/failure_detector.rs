@@ -96,11 +96,12 @@ impl FailureDetectors {
         settings: &TimingSettings,
     ) -> Option<(Duration, Action)> {
         let due_actions = self.watches.iter().filter_map(|(&leader, watch)| {
-            let deadline = self.get(leader, settings)?.deadline;
+            let FailureDetector { timeout, deadline, .. } = self.get(leader, settings)?;
             // One ballot for each leader to ping: the rival, or all the others if no rival is
             // known. A cluster's only leader has nobody to ping.
             let monitored = world.leader_state(leader).monitored_ballots(world.context());
-            if monitored.is_empty() {
+            // A leader that retries at once has waited for nobody, so that is no timeout either.
+            if monitored.is_empty() || timeout.is_zero() {
                 return Some((deadline, Action::StartElection(leader)));
             }
             let next_ping = watch.last_ping.map(|time| time + settings.ping_interval);

@@ -126,7 +126,12 @@ impl OptionsMenu {
 
     /// Returns the quorums of phase 1 and phase 2 that the run has once `draft` is applied.
     fn quorums_with(&self, draft: &OptionsMenuValues) -> [QuorumTally; 2] {
-        if !draft.differs_in_cluster_or_quorums(&self.original) {
+        let sizes = |OptionsMenuValues { cluster, protocol, .. }: &OptionsMenuValues| {
+            (cluster.acceptors, protocol.phase1_quorum, protocol.phase2_quorum)
+        };
+        let original = &self.original;
+        let starts_afresh = original.is_timed && draft.differs_in_cluster_or_quorums(original);
+        if sizes(draft) == sizes(original) && !starts_afresh {
             return self.current_quorums;
         }
         let context = ProtocolContext::new(draft.cluster, draft.protocol.clone());
