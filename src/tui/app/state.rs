@@ -274,13 +274,14 @@ impl App {
             Apply(actions) => return interventions::apply(workspace, actions),
             Heal => return interventions::apply(workspace, vec![Action::Heal]),
             Preempt(leader) => {
-                workspace.change_run_with_rival(|play| interventions::preempt(play, leader))?;
+                return workspace
+                    .change_run_with_rival(|play| interventions::preempt(play, leader));
             }
             ToggleDuel => return workspace.change_run_with_rival(interventions::toggle_duel),
             StartRivalCommands => {
                 return workspace.change_run_with_rival(interventions::start_rival_commands);
             }
-            Isolate(side) => interventions::isolate(workspace, &side)?,
+            Isolate(side) => return interventions::isolate(workspace, &side),
             ApplyOptions(values) => return self.apply_options(&values),
             SetCaption(text) => workspace.change_run_or_fork(|play| {
                 play.set_caption(&text);
@@ -358,7 +359,8 @@ impl App {
     }
 
     fn toggle_timed_mode(&mut self) -> UpdateResult {
-        let follow_up = self.workspace.change_run_or_fork(autoplay::toggle_timed_mode)?;
+        // A rival can't be added to a run that is already timed.
+        let follow_up = self.workspace.change_run_with_rival(autoplay::toggle_timed_mode)?;
         if self.is_timed() {
             self.panel.select_tab(PanelTab::Costs);
         }

@@ -313,7 +313,7 @@ fn rival_added_for_a_lone_leader_never_bridges_a_partition_or_starts_an_election
             {fields} pages: [Page(title: "One leader", say: "Words.")])"#
         );
         let mut tui = Tui::lesson(&Lesson::parse("lone.ron", &text).unwrap().into());
-        tui.apply("crash L0");
+        tui.enter(":", "crash L0");
         assert_eq!(tui.world().cluster().leaders, leaders, "{text}");
         let reaches_a1 = |leader: &str| {
             tui.world().is_link_intact(leader.parse().unwrap(), "A1".parse().unwrap())

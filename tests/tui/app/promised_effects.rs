@@ -47,6 +47,8 @@ fn choosing_a_back_off_ends_the_duel_and_ending_the_duel_turns_a_back_off_on() {
     assert_eq!(tui.world().context().options.on_preempted, OnPreempted::Wait);
 
     choose_back_off(&mut tui, "retry at once");
+    tui.press("e enter").press_until("space", 60, |tui| tui.text().contains("is preempted"));
+    tui.press("space").does_not_show("times out");
     tui.press("D D").shows("The duel is over");
     assert_eq!(tui.run_tree().clock().unwrap().settings().back_off, BackOff::Fixed);
 }
@@ -79,6 +81,21 @@ fn experiment_runs_the_cluster_of_its_slide_until_it_needs_a_rival() {
     tui.press_until("space", 40, |tui| tui.is_active(1));
     tui.press_until("left", 45, |tui| !tui.is_in_experiment());
     assert_eq!(tui.frame().page, 39);
+}
+
+#[test]
+fn adding_a_rival_is_announced_and_keeps_autoplay_and_the_other_branches() {
+    let mut tui = slide(39, 2);
+    tui.press("s enter space space left left 2 g");
+    let file = tui.app.workspace().files_of_open_sessions().last().cloned();
+    tui.press("c L 0").shows("with a second leader");
+    assert!(tui.app.needs_frequent_ticks());
+    assert_ne!(tui.app.workspace().files_of_open_sessions().last(), file.as_ref());
+}
+
+#[test]
+fn rival_takes_over_in_timed_mode_on_a_slide_with_one_leader() {
+    slide(39, 2).press("t c L 0").press_until("space", 100, |tui| tui.is_active(1));
 }
 
 #[test]

@@ -57,12 +57,17 @@ pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> UpdateRe
     if session.guide().is_some_and(|guide| guide.task_allows_together(&actions)) {
         session.apply_in_task(actions)?;
     } else if actions.iter().any(is_leader_crash) {
-        workspace.change_run_with_rival(|play| play.apply_plan(&Plan::immediate(actions)))?;
+        return workspace.change_run_with_rival(|play| apply_at_once(play, actions));
     } else {
-        workspace.change_run_or_fork(|play| play.apply_plan(&Plan::immediate(actions)))?;
+        workspace.change_run_or_fork(|play| apply_at_once(play, actions))?;
     }
     let notice = "Press <kbd>B</kbd> to see a run in which this bug breaks Paxos.";
     Ok(FollowUp::notice_if(injects_bug && counterexample_to_suggest(workspace).is_some(), notice))
+}
+
+fn apply_at_once(play: &mut FreePlay, actions: Vec<Action>) -> UpdateResult {
+    play.apply_plan(&Plan::immediate(actions))?;
+    Ok(FollowUp::Nothing)
 }
 
 fn is_leader_crash(action: &Action) -> bool {
@@ -70,12 +75,13 @@ fn is_leader_crash(action: &Action) -> bool {
 }
 
 /// Takes the first step by which a rival takes over from `leader`, and queues the remaining steps.
-pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> Result<(), InputError> {
+pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> UpdateResult {
     let steps = plan_preemption(play.run().world(), leader)?;
     if steps.is_empty() {
         return Err(InputError::AlreadyPreempted);
     }
-    play.apply_plan(&Plan::split_at(steps, 1))
+    play.apply_plan(&Plan::split_at(steps, 1))?;
+    Ok(FollowUp::Nothing)
 }
 
 /// Gives two leaders different commands for one slot, and queues the steps by which the second
@@ -97,13 +103,10 @@ pub(crate) fn start_rival_commands(play: &mut FreePlay) -> UpdateResult {
 }
 
 /// Cuts `side` off from the rest of the cluster.
-pub(crate) fn isolate(
-    workspace: &mut Workspace,
-    side: &BTreeSet<Machine>,
-) -> Result<(), InputError> {
+pub(crate) fn isolate(workspace: &mut Workspace, side: &BTreeSet<Machine>) -> UpdateResult {
     let cut_off = |play: &mut FreePlay| {
         let partition = isolation_action(play.run().world(), side)?;
-        play.apply_plan(&Plan::immediate(vec![partition]))
+        apply_at_once(play, vec![partition])
     };
     if side.iter().any(|&machine| leader_on(machine).is_ok()) {
         workspace.change_run_with_rival(cut_off)

@@ -3,7 +3,7 @@
 use crate::tui::app::availability::{current_options, unsafe_setting_to_demonstrate};
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::OptionsMenuValues;
-use crate::tui::app::session::free_play::{UnsafeSetting, options, what_if};
+use crate::tui::app::session::free_play::{FreePlay, UnsafeSetting, options, what_if};
 use crate::tui::app::workspace::Workspace;
 
 /// Applies `values` to the run. The cluster and the quorum sizes can't change in mid-run, so
@@ -14,8 +14,11 @@ pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> Up
         return Ok(FollowUp::Nothing);
     }
     if !values.differs_in_cluster_or_quorums(&current) {
-        workspace.change_run_or_fork(|play| options::apply(play, values))?;
-        return Ok(FollowUp::Nothing);
+        let change = |play: &mut FreePlay| options::apply(play, values).map(|()| FollowUp::Nothing);
+        if values.is_timed {
+            return workspace.change_run_with_rival(change);
+        }
+        return workspace.change_run_or_fork(change);
     }
     let replay = workspace.change_run_or_fork(|play| what_if::replay(play, values))?;
     workspace.replace_with_what_if(replay.into());

@@ -292,7 +292,8 @@ pub(crate) fn is_duel_on(world: &World) -> bool {
 /// Plans the start of a duel or, if one is on, its end.
 ///
 /// Once two leaders have a command to propose, the duel needs no further help: by default, an
-/// election's messages are delivered before the other leader's p2a messages.
+/// election's messages are delivered before the other leader's p2a messages. With a slow leader, or
+/// with the random delays of timed mode, a p2a may get through.
 pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, ImpossibleChange> {
     let world = &state.world;
     if is_duel_on(world) {

@@ -9,7 +9,7 @@ pub(super) mod save_status;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::effect::Effect;
+use super::effect::{Effect, FollowUp, UpdateResult};
 use super::input::InputError;
 use super::library::{ContentLibrary, SaveData, SaveFileKey};
 use super::session::free_play::{FreePlay, experiment, resume};
@@ -160,22 +160,34 @@ impl Workspace {
 
     /// Like [`Self::change_run_or_fork`], for a change after which another leader should be able to
     /// take over. If the run comes from a page that has only one leader, first adds a second.
-    pub(super) fn change_run_with_rival<T>(
+    pub(super) fn change_run_with_rival(
         &mut self,
-        change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
-    ) -> Result<T, InputError> {
-        // Only one branch carries over to the new cluster, so an open experiment keeps its file.
-        if let Some(mut play) = self.session()?.free_play().and_then(experiment::with_second_leader)
-        {
-            let result = change(&mut play)?;
-            self.replace_with_what_if(play.into());
-            return Ok(result);
+        change: impl FnOnce(&mut FreePlay) -> UpdateResult,
+    ) -> UpdateResult {
+        self.save_if_changed();
+        let mut original = None;
+        let follow_up = self.change_run_or_fork(|play| {
+            let Some(mut enlarged) = experiment::with_second_leader(play) else {
+                return change(play);
+            };
+            let follow_up = change(&mut enlarged)?;
+            original = Some(std::mem::replace(play, enlarged));
+            Ok(follow_up)
+        })?;
+        let Some(original) = original else {
+            return Ok(follow_up);
+        };
+        // Other branches don't carry over to the new cluster, so they keep the old file.
+        if original.run().step_count_in_all_branches() > original.run().step_number() as usize {
+            let file = self.autosaver.new_run_file();
+            self.session_mut()?.set_file(file);
         }
-        self.change_run_or_fork(|play| {
-            if let Some(enlarged) = experiment::with_second_leader(play) {
-                *play = enlarged;
+        self.mark_unsaved();
+        Ok(match follow_up {
+            FollowUp::Nothing => {
+                FollowUp::notice("This is now the same run with a second leader, L1.")
             }
-            change(play)
+            FollowUp::Notice(_) | FollowUp::Effect(_) => follow_up,
         })
     }
 

@@ -81,7 +81,7 @@ pub(crate) fn replay_without_bug(
     let replay = BugFreeReplayPlan::new(run).ok_or(InputError::NoStepAffectedByBug)?;
     let mut plan = Plan::queued(replay.actions);
     plan.append_to_last_caption(&format!(
-        "The rule that this step broke: {}.",
+        "The rule that the original step broke: {}.",
         replay.restored_rule
     ));
     let mut view = view.clone();
@@ -112,5 +112,10 @@ pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
     origin.renumber_steps_for(&replay);
     let mut visibility = Visibility::new(play.view().clone(), origin);
     visibility.reveal_process(LeaderId(1).into());
-    Some(FreePlay::new(play.title(), replay.run, visibility))
+    let mut enlarged = FreePlay::new(play.title(), replay.run, visibility);
+    enlarged.set_timing(play.timing().clone(), false).ok()?;
+    if play.is_playing() {
+        enlarged.toggle_autoplay();
+    }
+    Some(enlarged)
 }
