@@ -244,7 +244,9 @@ proptest! {
         }
         let has_fault = |tui: &Tui| tui.world().is_slow("A0".parse().unwrap());
         // A what-if starts a timed run afresh, and may stop early in an untimed one.
-        prop_assume!(has_fault(&tui));
+        if !has_fault(&tui) {
+            return Ok(());
+        }
         let steps = tui.press("left").step_number() as usize;
         match detour {
             0 => send(&mut tui, &Input::Keys(WHAT_IFS[0])),
@@ -304,10 +306,10 @@ proptest! {
         distance in 1..6_usize,
     ) {
         let mut tui = after(open, &inputs);
-        let branch = current_branch(tui.repeat("left", distance).run_tree());
+        // Leaving the state gives up any new timing, with which the step would start a branch.
+        let branch = current_branch(tui.press("right").repeat("left", distance).run_tree());
         let run = tui.run_tree();
         let Some(action) = run.next_action() else { return Ok(()) };
-        prop_assume!(is_timed(&tui) == run.time_of_step(run.step_number() + 1).is_some());
         if tui.app.session().unwrap().scene_input().next_action == Some(action) {
             tui.press("space");
         } else {
@@ -367,7 +369,8 @@ proptest! {
         let (listed, current) = (listed_branches(&mut tui), current_branch(tui.run_tree()));
         tui.reopen();
         prop_assert_eq!(listed_branches(&mut tui), listed.clone());
-        prop_assert_eq!(current_branch(tui.run_tree()), current.clone());
+        prop_assert_eq!(current_branch(tui.run_tree()), current);
+        let current_end = tui.run_tree().node_at_step(tui.run_tree().length_including_steps_ahead());
 
         for index in 0..listed.len() {
             let mut copy = Tui::run(tui.run_tree());
@@ -377,7 +380,7 @@ proptest! {
             let mut steps = run.past_steps_newest_first();
             let description = label.trim_end_matches(" (current)");
             prop_assert!(steps.any(|(_, step)| summarize_step(view, step) == description));
-            prop_assert_eq!(description != label, current_branch(&run) == current);
+            prop_assert_eq!(description != label, Some(run.current_node_id()) == current_end);
             prop_assert!(status.split(' ').contains(&&*run.step_number().to_string()));
         }
     }
