@@ -144,7 +144,7 @@ pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
         _ => None,
     });
     let is_known_to_a_replica =
-        |pvalue: &PValue| is_decided_at_a_replica(&step.after.world, pvalue.slot);
+        |pvalue: &PValue| step.after.world.is_decided_at_a_replica(pvalue.slot);
     let repeated = spawned.filter(|pvalue| history.is_reproposal(*pvalue));
     // Prefers a slot whose decision no replica knows.
     let pvalue = repeated.min_by_key(is_known_to_a_replica)?;
@@ -156,13 +156,6 @@ pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
     }
     let name = view.command_name(pvalue.command);
     Some(format!("{name} is chosen, but no replica knows that yet. {leader} proposes it again."))
-}
-
-/// Returns `true` if a replica knows the decision of `slot`. The history can't tell, because a
-/// decision may be sent and then lost.
-pub(super) fn is_decided_at_a_replica(world: &World, slot: Slot) -> bool {
-    let mut replicas = world.replicas().iter().map(|node| &node.state);
-    replicas.any(|replica| replica.slot_out > slot || replica.decisions.contains_key(&slot))
 }
 
 /// Returns a note if a running replica has missed a decision, and won't notice until the next one.

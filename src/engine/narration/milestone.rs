@@ -2,7 +2,6 @@
 //! election result or a decision.
 
 use super::ViewOptions;
-use super::cluster_notes::is_decided_at_a_replica;
 use crate::engine::protocol::{
     AcceptorId, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch, LeaderId,
     ProcessId, Slot,
@@ -108,7 +107,7 @@ impl Milestone {
         let HandlerBranch::Commander(CommanderBranch::P2bQuorum { pvalue }) = *branch else {
             return None;
         };
-        let is_new = !is_decided_at_a_replica(&step.before.world, pvalue.slot);
+        let is_new = !step.before.world.is_decided_at_a_replica(pvalue.slot);
         is_new.then_some(Self::Decision(pvalue.slot, pvalue.command))
     }
 }

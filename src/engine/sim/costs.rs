@@ -15,7 +15,7 @@ use super::step::Step;
 use super::world::World;
 use crate::engine::protocol::{
     Ballot, ClientBranch, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message,
-    PhaseRequest, ProcessId,
+    MessageKind, PhaseRequest, ProcessId, Slot,
 };
 
 /// The cost of one command or election.
@@ -157,12 +157,7 @@ impl RunCosts {
             // The old leader's decision may be on its way, and then the command waits for nothing.
             HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })
                 if step.handler_branches().any(is_adoption)
-                    && step
-                        .before
-                        .history()
-                        .decided_commands_in_slot(pvalue.slot)
-                        .next()
-                        .is_none() =>
+                    && !is_decision_known_or_in_flight(&step.before.world, pvalue.slot) =>
             {
                 self.command_cost_mut(pvalue.command).record_wait_for_election(now);
             }
@@ -183,6 +178,13 @@ impl RunCosts {
     fn election_cost_mut(&mut self, ballot: Ballot) -> &mut MessageCost {
         self.elections.entry(ballot).or_default()
     }
+}
+
+fn is_decision_known_or_in_flight(world: &World, slot: Slot) -> bool {
+    let mut messages = world.network().all_copies().map(|envelope| &envelope.message);
+    let is_decision = |message: &Message| message.kind() == MessageKind::Decision;
+    world.is_decided_at_a_replica(slot)
+        || messages.any(|message| is_decision(message) && message.slot() == Some(slot))
 }
 
 const fn is_adoption(branch: &HandlerBranch) -> bool {

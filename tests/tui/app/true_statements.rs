@@ -152,10 +152,16 @@ fn election_costs_the_same_if_it_starts_before_the_first_step() {
 }
 
 #[test]
-fn command_is_not_said_to_wait_for_an_election_that_follows_its_decision() {
+fn decided_command_is_said_to_wait_for_an_election_only_if_its_decision_is_lost() {
     let mut tui = sandbox();
     let costs = tui.press("> > p enter end").repeat("space", 5).run_tree().costs().commands;
     assert_eq!(costs.values().next().unwrap().election_delays, 0);
+
+    let tui = sandbox_after(
+        "elect L0; deliver all; put k v; deliver C0>R0; deliver R0>L0; deliver R0>L1; \
+         phase2 L0 A0 A1; drop L0>R0; drop L0>R1; crash L0; elect L1; deliver all",
+    );
+    assert!(tui.run_tree().costs().commands.values().next().unwrap().election_delays > 0);
 }
 
 #[test]

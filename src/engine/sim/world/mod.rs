@@ -316,6 +316,13 @@ impl World {
         &self.replicas()[usize::from(replica)].state
     }
 
+    /// Returns `true` if a replica knows the decision of `slot`. The history can't tell, because a
+    /// decision may be sent and then lost.
+    pub(crate) fn is_decided_at_a_replica(&self, slot: Slot) -> bool {
+        let mut replicas = self.replicas().iter().map(|node| &node.state);
+        replicas.any(|replica| replica.slot_out > slot || replica.decisions.contains_key(&slot))
+    }
+
     pub(crate) fn acceptor_state(&self, acceptor: AcceptorId) -> &Acceptor {
         &self.acceptors()[usize::from(acceptor)].state
     }
