@@ -33,6 +33,13 @@ fn duel_holds_after_any_earlier_elections() {
     assert_eq!(chosen_slot_count(&tui), 0);
 }
 
+#[test]
+fn duel_holds_against_a_p2a_in_flight_from_a_later_round() {
+    let mut tui =
+        sandbox_after("elect L0; elect L0; deliver all; propose L0 1 A; deliver L0>A0 p2a");
+    assert_eq!(chosen_slot_count(tui.press("D").repeat("space", 70)), 0);
+}
+
 /// Moves the Back-off row of the options menu to `label`, and confirms it.
 fn choose_back_off(tui: &mut Tui, label: &str) {
     tui.press("o").press_until("down", 30, |tui| tui.text().contains("(AIMD)"));

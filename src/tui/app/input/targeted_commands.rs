@@ -318,13 +318,16 @@ pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, ImpossibleChange> 
     // Proposals reach `first` before `second`, so `first` is the earlier to send a p2a. Give
     // `first` the lower ballot, so that the acceptors reject that p2a. It must still be above all
     // earlier ballots. Otherwise `first` would be rejected, retry, and end up above `second`.
-    if world.current_leader().is_some_and(|leader| leader.id == first) {
-        actions.push(Action::StartElection(second));
-    } else {
-        let seqnum = first_unused_round(world);
-        let ballots = [first, second].map(|leader| Ballot { seqnum, leader });
-        actions.extend(ballots.map(Action::StartElectionWith));
+    let in_charge = world.current_leader().filter(|leader| leader.id == first);
+    let seqnum = match in_charge {
+        // `second` has the higher id, so it wins within the round of `first`.
+        Some(leader) if !world.leader_state(second).has_scouted => leader.ballot_num.seqnum,
+        Some(_) | None => first_unused_round(world),
+    };
+    if in_charge.is_none() {
+        actions.push(Action::StartElectionWith(Ballot { seqnum, leader: first }));
     }
+    actions.push(Action::StartElectionWith(Ballot { seqnum, leader: second }));
     let mut plan = Plan::immediate(actions);
     // A p2a that is already in flight would be delivered before the new p1a messages, and the slot
     // would be decided. Queue the p1a messages ahead of it.
