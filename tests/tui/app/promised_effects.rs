@@ -101,6 +101,16 @@ fn adding_a_rival_is_announced_and_keeps_autoplay_and_the_other_branches() {
 }
 
 #[test]
+fn every_key_that_adds_a_rival_says_so_and_keeps_the_captions() {
+    for keys in ["c L 0", "n L 0 enter", "p L 0", "D", "v", "t"] {
+        let mut tui = slide(39, 2);
+        tui.press("s enter space").enter("C", "My note").press("space");
+        tui.press(keys).shows("with a second leader");
+        assert!(tui.saved().contains("My note"), "{keys}");
+    }
+}
+
+#[test]
 fn rival_takes_over_in_timed_mode_on_a_slide_with_one_leader() {
     slide(39, 2).press("t c L 0").press_until("space", 100, |tui| tui.is_active(1));
 }

@@ -183,11 +183,11 @@ impl Workspace {
             self.session_mut()?.set_file(file);
         }
         self.mark_unsaved();
+        let added = "This is now the same run with a second leader, L1.";
         Ok(match follow_up {
-            FollowUp::Nothing => {
-                FollowUp::notice("This is now the same run with a second leader, L1.")
-            }
-            FollowUp::Notice(_) | FollowUp::Effect(_) => follow_up,
+            FollowUp::Nothing => FollowUp::notice(added),
+            FollowUp::Notice(text) => FollowUp::Notice(format!("{added} {text}")),
+            FollowUp::Effect(_) => follow_up,
         })
     }
 

@@ -104,10 +104,11 @@ pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
         return None;
     }
     setup.cluster.leaders += 1;
-    let replay = Replay::new(&run.with_only_replayed_steps_ahead(), &setup).ok()?;
+    let mut replay = Replay::new(&run.with_only_replayed_steps_ahead(), &setup).ok()?;
     if !replay.reaches_step(run.step_number()) {
         return None;
     }
+    copy_captions(run, &mut replay);
     let mut origin = play.origin().clone();
     origin.renumber_steps_for(&replay);
     let mut visibility = Visibility::new(play.view().clone(), origin);
@@ -118,4 +119,17 @@ pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
         enlarged.toggle_autoplay();
     }
     Some(enlarged)
+}
+
+/// Gives the steps of `replay` the captions that they have in `original`, up to its current step.
+fn copy_captions(original: &RunTree, replay: &mut Replay) {
+    let end = replay.run.step_number();
+    for step in 0..=original.step_number() {
+        let caption = original.node_at_step(step).and_then(|node| original.caption_at_node(node));
+        let new_step =
+            replay.length_before_each_step.get(step as usize).map_or(end, |&new| new.min(end));
+        if let (Some(caption), Some(node)) = (caption, replay.run.node_at_step(new_step)) {
+            replay.run.set_caption(node, caption);
+        }
+    }
 }
