@@ -10,6 +10,8 @@ use std::sync::mpsc;
 use std::time::{Duration, SystemTime};
 use std::{env, io, process, thread};
 
+use itertools::Itertools;
+
 use super::speaker_notes;
 use super::speaker_notes::NotesPublisher;
 use crate::cli::file_io::{CliError, DISK_TIMEOUT, FileKind, IfExists, print_error};
@@ -17,7 +19,7 @@ use crate::cli::flags::{ClusterArgs, DisplayFlags};
 use crate::cli::storage::Storage;
 use crate::cli::terminal;
 use crate::cli::{file_io, load, plain, storage};
-use crate::engine::syntax::{Scenario, is_lesson_source};
+use crate::engine::syntax::{Lesson, Scenario, is_lesson_source};
 use crate::lesson::split_page_suffix;
 use crate::tui::app::{App, ContentLibrary, Effect, Session};
 
@@ -51,7 +53,26 @@ pub(crate) fn run_app(
     if let Err(error) = runner.storage.close() {
         print_error(&format!("your latest changes could not be saved: {error}"));
     }
-    outcome
+    let exit_code = outcome?;
+    print_results_of_unlisted_lessons(app.workspace().library())?;
+    Ok(exit_code)
+}
+
+/// Prints the student's result in a lesson that was opened from a file outside the data directory,
+/// such as a homework. [`list_lessons`] can't, because it knows nothing of that file.
+fn print_results_of_unlisted_lessons(library: &ContentLibrary) -> Result<(), CliError> {
+    let listed = storage::user_lesson_files();
+    let is_listed = |file: &str| listed.iter().any(|path| file_io::display_path(path) == file);
+    let unlisted = library.custom_lessons().iter().filter(|lesson| !is_listed(&lesson.file));
+    file_io::print(&unlisted.filter_map(|lesson| result_to_hand_in(library, lesson)).join(""))
+}
+
+/// Returns a blank line and the student's result, if `lesson` has exercises and they have reached
+/// its end.
+fn result_to_hand_in(library: &ContentLibrary, lesson: &Lesson) -> Option<String> {
+    let progress = library.lesson_progress(lesson)?;
+    let has_result = progress.has_reached_end && lesson.exercises().next().is_some();
+    has_result.then(|| format!("\n{}", progress.result_report(lesson)))
 }
 
 /// Returns an id that distinguishes this process from others that share the data directory.
@@ -280,12 +301,7 @@ fn list_lessons() -> Result<ExitCode, CliError> {
             list += &format!("{group}\n");
         }
         list += &format!("  {:<id_width$} {status:<13} {}\n", lesson.id, lesson.title);
-        if let Some(progress) = library.lesson_progress(lesson)
-            && progress.has_reached_end
-            && lesson.exercises().next().is_some()
-        {
-            results += &format!("\n{}", progress.result_report(lesson));
-        }
+        results.extend(result_to_hand_in(&library, lesson));
     }
     file_io::print(&(list + &results))?;
     for clash in library.duplicate_id_warnings() {

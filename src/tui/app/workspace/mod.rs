@@ -72,9 +72,11 @@ impl Workspace {
         self.sessions.iter().filter_map(Session::file)
     }
 
-    /// Returns the file of the open lesson, unless that lesson is built in.
+    /// Returns the file of the open lesson, unless that lesson is built in. An FAQ entry doesn't
+    /// count: it has none of the student's progress, which a reload would then overwrite.
     pub fn file_of_open_custom_lesson(&self) -> Option<&String> {
-        let lesson = &self.sessions.first()?.frame()?.lesson;
+        let session = self.sessions.first().filter(|session| session.file().is_some())?;
+        let lesson = &session.frame()?.lesson;
         let is_custom = self.library.custom_lessons().contains(lesson);
         is_custom.then_some(&lesson.file)
     }
