@@ -181,6 +181,13 @@ fn errors_state_the_expected_input() {
 }
 
 #[test]
+fn lesson_whose_questions_would_share_one_answer_does_not_open() {
+    let page = r#"(title: "Q", kind: Question(ask: "?", right: (text: "", why: ""), wrong: []))"#;
+    let error = Lesson::parse("x.ron", &lesson_source(&format!("pages: [{page}, {page}]")));
+    assert!(error.unwrap_err().message.contains("page 2 (Q): an earlier question"));
+}
+
+#[test]
 fn page_can_start_only_from_an_earlier_page() {
     let pages = r#"pages: [
         Page(title: "Down", say: "It fails.", kind: Demo(actions: ["crash L0"])),

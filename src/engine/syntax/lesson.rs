@@ -131,7 +131,8 @@ impl Lesson {
     /// # Errors
     ///
     /// Returns a [`FileError`] if `text` is too large or malformed, if the id, cluster or options
-    /// are invalid, or if `shows` names a process that does not exist.
+    /// are invalid, if `shows` names a process that does not exist, or if two questions or tasks
+    /// have the same title.
     pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
         if text.len() > MAX_FILE_BYTES {
             let max_kib = MAX_FILE_BYTES / 1024;
@@ -184,6 +185,7 @@ impl Lesson {
             return Err(FieldPath::ROOT.join_field("pages").error(message));
         }
         self.check_page_limits()?;
+        self.check_exercise_titles()?;
         self.check_shows_lists()
     }
 
@@ -197,6 +199,19 @@ impl Lesson {
             if page.panels.len() > MAX_PANELS {
                 let message = format!("a page can have at most {MAX_PANELS} panels");
                 return Err(path.join_field("panels").error(message));
+            }
+        }
+        Ok(())
+    }
+
+    fn check_exercise_titles(&self) -> Result<(), FieldError> {
+        let mut titles = BTreeSet::new();
+        for (index, page) in self.pages.iter().enumerate() {
+            let is_exercise = page.task().is_some() || page.question().is_some();
+            if is_exercise && !titles.insert(page.title.as_str()) {
+                let message =
+                    "an earlier question or task has this title, under which the work is saved";
+                return Err(Self::page_field_path(index).join_field("title").error(message));
             }
         }
         Ok(())
