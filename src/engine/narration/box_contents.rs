@@ -13,8 +13,10 @@
 
 use std::fmt;
 
+use itertools::{Itertools, iproduct};
+
 use super::phrases::join_with_and;
-use super::roles::leader::highest_competing_vote;
+use super::roles::leader::{highest_competing_vote, reported_votes};
 use super::{HideableConcept, ViewOptions};
 use crate::engine::protocol::{
     AcceptorId, AcceptorSet, CommanderBranch, HandlerBranch, Leader, LeaderBranch, MessageKind,
@@ -310,7 +312,7 @@ fn pmax_wordings(view: &ViewOptions, step: &Step) -> Option<Vec<String>> {
 }
 
 /// Returns `⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩` if phase 1 reported just one slot, with votes for
-/// different commands.
+/// different commands. The longer wordings list all the losing votes.
 fn vote_comparison_wordings(
     view: &ViewOptions,
     step: &Step,
@@ -319,12 +321,18 @@ fn vote_comparison_wordings(
     let [winner] = pmax_winners else {
         return None;
     };
-    let loser = &highest_competing_vote(step, *winner)?;
-    let wordings = [Detail::Full, Detail::Compact].map(|detail| {
-        let [winner, loser] = [winner, loser].map(|pvalue| view.notation(detail).pvalue(*pvalue));
-        format!("{winner} beats {loser}")
-    });
-    Some(wordings.into())
+    let closest_rival = [highest_competing_vote(step, *winner)?];
+    let all_losers = reported_votes(step, winner.slot)
+        .into_iter()
+        .rev()
+        .filter(|vote| vote != winner)
+        .collect_vec();
+    let wording = |(losers, detail): (&[PValue], Detail)| {
+        let name = |vote: &PValue| view.notation(detail).pvalue(*vote);
+        format!("{} beats {}", name(winner), comma_separated(losers.iter().map(name)))
+    };
+    let losers = [all_losers.as_slice(), &closest_rival];
+    Some(iproduct!(losers, [Detail::Full, Detail::Compact]).map(wording).dedup().collect())
 }
 
 /// A variable of a process, formatted for its box.

@@ -424,14 +424,20 @@ fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Opti
 /// Returns the highest reported vote with the slot of `winner` but another command. `step` is the
 /// step that completes the leader's phase 1.
 pub(crate) fn highest_competing_vote(step: &Step, winner: PValue) -> Option<PValue> {
-    let envelope = step.action.envelope()?;
-    let ProcessRef::Leader(leader) = step.before.world.process(envelope.to)? else {
-        return None;
+    reported_votes(step, winner.slot).into_iter().rfind(|vote| vote.command != winner.command)
+}
+
+/// Returns the votes for `slot` that a leader has heard of when `step` completes its phase 1.
+pub(crate) fn reported_votes(step: &Step, slot: Slot) -> BTreeSet<PValue> {
+    let Some(envelope) = step.action.envelope() else {
+        return BTreeSet::new();
+    };
+    let Some(ProcessRef::Leader(leader)) = step.before.world.process(envelope.to) else {
+        return BTreeSet::new();
     };
     let scout = leader.state.scouts.get(&leader.state.ballot_num);
     let reports = chain(scout.map(|scout| &scout.pvalues), envelope.message.reported_pvalues());
-    let in_slot = reports.flat_map(|pvalues| pvalues.range(PValue::range_for_slot(winner.slot)));
-    in_slot.filter(|pvalue| pvalue.command != winner.command).max().copied()
+    reports.flat_map(|pvalues| pvalues.range(PValue::range_for_slot(slot))).copied().collect()
 }
 
 impl LeaderStepNarrator<'_> {
