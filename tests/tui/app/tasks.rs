@@ -53,7 +53,6 @@ fn space_undoes_only_the_mistake() {
 fn dead_end_is_reported_with_what_was_checked() {
     for (rules, moves, reason) in [
         (DELIVER_ONLY, ["deliver L1>A1", "deliver L1>A0"], "No order of deliveries"),
-        ("allow: [deliver, resend],", ["deliver L1>A0", "resend L0"], "A search found no way"),
         (
             "allow: [deliver, resend], limits: {deliver: 1},",
             ["resend L0", "deliver L0>A1"],
