@@ -424,7 +424,7 @@ async function assertReadable(paragraph) {
 test("phone: a task scrolls to the latest step, hint or mistake", async () => {
   const page = await open("#introduction/7", PHONE)
   for (const [label, expectedText] of [
-    ["L1 → A1", "A1 adopts"], ["hint", "Hint:"], ["A1 → L1", "has a quorum"], ["L1 → A2: p1a", "Mistake:"],
+    ["L1 → A1", "A1 adopts"], ["hint", "Hint:"], ["A1 → L1", "has a quorum"], ["L1 → A2: p1a", "MISTAKE"],
   ]) {
     await tap(page, label)
     await waitForAnimationEnd(page)

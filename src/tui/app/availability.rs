@@ -85,7 +85,7 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
             Err(InputError::NoClientIsUp)
         }
         AppCommand::ReplayWithoutBug if input.view.hides_enabled_bug(world.context()) => {
-            Err(InputError::ReplayWouldSpoil)
+            Err(InputError::WouldRevealHiddenBug)
         }
         AppCommand::ReplayWithoutBug if !world.context().quorums_intersect() => {
             Err(InputError::ReplayNeedsSafeQuorums)

@@ -201,12 +201,13 @@ impl ContentLibrary {
 
     /// Returns the 1-based page at which `lesson` resumes.
     ///
-    /// Returns `None` if the lesson was never opened, or if the user has completed it and stopped
-    /// on its last page. A lecture resumes even on its last page.
+    /// Returns `None` if the lesson was never opened, or if the user has completed it or clicked
+    /// through it, and stopped on its last page. A lecture resumes even on its last page.
     pub fn resume_page_number(&self, lesson: &Lesson) -> Option<usize> {
         let progress = self.lesson_progress(lesson)?;
         let index = progress.page_index_in(lesson);
-        let is_over = progress.is_done(lesson) && lesson.page_after(index + 1).is_none();
+        let is_over = lesson.page_after(index + 1).is_none()
+            && (progress.is_done(lesson) || progress.is_only_clicked_through(lesson));
         (lesson.track == Some(LessonTrack::Lecture) || !is_over).then_some(index + 1)
     }
 
@@ -235,8 +236,8 @@ impl ContentLibrary {
     /// Returns the title of the suggested lesson, and the page at which it resumes or its length.
     pub(super) fn describe_suggested_lesson(&self) -> String {
         let lesson = self.suggested_lesson();
-        let place = match self.lesson_progress(lesson) {
-            Some(progress) => progress.describe_current_page(lesson),
+        let place = match self.resume_page_number(lesson) {
+            Some(page) => format!("page {page} of {}", lesson.pages.len()),
             None => self.lesson_status(lesson),
         };
         format!("{} ({place})", lesson.title)

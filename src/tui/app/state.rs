@@ -548,9 +548,13 @@ impl App {
     }
 
     /// Sets the run's title to the file name in `path`, after [`Effect::WriteFile`] has succeeded.
+    /// A lesson's page keeps its title, and stays on screen.
     #[must_use]
     pub fn set_run_title_from_path(&mut self, path: &str) -> Vec<Effect> {
         self.handle_input(|app| {
+            if app.workspace.session()?.guide().is_some() {
+                return Ok(FollowUp::Nothing);
+            }
             app.workspace.change_run_or_fork(|play| {
                 play.set_title(save_as::title_for_file(path));
                 Ok(FollowUp::Nothing)

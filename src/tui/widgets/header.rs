@@ -141,9 +141,10 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
     // The most important part claims its room first.
     let position = claim_room(Line::from(with_leading_gap(&heading.position)));
     let warnings = claim_room(Line::from(warning_spans(app, &scene.history)));
+    let earlier_work = claim_room(Line::from(with_leading_gap(heading.earlier_work)));
     let chosen_headline = chosen_headline.and_then(&mut claim_room);
     let lesson = claim_room(Line::from(Span::styled(with_leading_gap(&heading.lesson), DIM)));
-    let parts = [warnings, chosen_headline, lesson, position];
+    let parts = [warnings, chosen_headline, lesson, earlier_work, position];
     let right: Line<'_> = parts.into_iter().flatten().flatten().collect();
     right.right_aligned().render(area, buf);
 }

@@ -95,34 +95,8 @@ impl CodeAndLogPanels {
     }
 }
 
-/// The rows of an area that the main content can leave to the text below it.
-#[derive(Clone, Copy)]
-pub(super) struct SpareHeight {
-    /// The rows that it can spare and still show every list and message of its page.
-    pub(super) without_hiding_contents: u16,
-    /// The rows that it can spare before its boxes collapse into tables.
-    pub(super) without_collapsing_boxes: u16,
-}
-
-impl SpareHeight {
-    pub(super) fn of(scene: &Scene<'_>, area: Rect) -> Self {
-        let log = |spec| SlotStrip::new(&scene.history, spec, area.width).lines().len() as u16;
-        let panel_rows =
-            scene.slot_strip.map_or(0, log) + scene.code.as_ref().map_or(0, |_| RESERVED_CODE_ROWS);
-        let needed = match scene.main_content {
-            MainContent::Cluster => cluster::needed_height(&scene.picture, area.width),
-            MainContent::Plot(_) | MainContent::SequenceOrCosts(_) => None,
-        };
-        Self {
-            without_hiding_contents: needed
-                .map_or(0, |rows| area.height.saturating_sub(rows + panel_rows)),
-            without_collapsing_boxes: rows_left_by_boxes(scene, area).unwrap_or(0),
-        }
-    }
-}
-
 /// Returns the rows of `area` that the boxes can do without, or `None` if the boxes don't fit.
-fn rows_left_by_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
+pub(super) fn rows_left_by_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
     let picture = &scene.picture;
     if picture.nodes.is_empty() || !matches!(scene.main_content, MainContent::Cluster) {
         return Some(area.height);

@@ -2,8 +2,9 @@
 //!
 //! ```text
 //! ─────────────────────────────── Slot 1: accepted by ───    the separator, or a grade
-//!  What does A1 do?                     A0  A1  A2           the text, and the vote grid
-//!  [1] Adopt the ballot           0.0 A  ✓   ·   ·           the choices of a question
+//! ▌An acceptor never waits.             A0  A1  A2           an explanation, and the vote grid
+//!  What does A1 do?               0.0 A  ✓   ·   ·           the text
+//!  [1] Adopt the ballot                                      the choices of a question
 //!  [2] Wait
 //! ```
 //!
@@ -17,7 +18,6 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Clear, Padding, Widget};
 
 use super::ClickAreas;
-use super::main_content::SpareHeight;
 use super::text::{display_width, draw_lines, markdown_rows, nth_row, wrap_line};
 use super::theme::{BOLD, DIM, SELECTED, SUCCESS_FILL, VIOLATION};
 use crate::engine::narration::VoteGrid;
@@ -29,7 +29,7 @@ const MIN_HEIGHT: u16 = 5;
 /// Maximum panel height at which the vote grid is still shown beside the text.
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
 const MAX_HEIGHT: u16 = 10;
-/// The explanation of an answer may have this many rows more, because it repeats the question.
+/// A panel with an explanation may have this many rows more, because it keeps its text too.
 const EXTRA_ROWS_FOR_EXPLANATION: u16 = 3;
 /// Above this screen height, the panel grows by one row for every three rows of the screen.
 const MIN_SCREEN_HEIGHT_TO_GROW: u16 = 28;
@@ -41,25 +41,23 @@ const MAX_TEXT_WIDTH: u16 = 110;
 const TITLE_ROWS: u16 = 4;
 /// The blank columns and rows around a text that is above the cluster.
 const MARGIN_ABOVE_CLUSTER: Margin = Margin::new(3, 1);
+const EXPLANATION_BAR: &str = "▌";
 const CHOICE_INDENT: u16 = "[1] ".len() as u16;
 
 pub(super) struct TextPanelHeight {
     /// The height that the panel gets.
     pub(super) height: u16,
-    /// The height that the text needs, after [`without_ungraded_choices_if_answered`].
+    /// The height that the text needs, after [`without_choices_that_are_ruled_out`].
     pub(super) needed_height: u16,
 }
 
 impl TextPanelHeight {
     /// Computes the height of the panel on a screen of `size`.
     pub(super) fn new(votes: Option<&VoteGrid>, text: &TextPanel, size: Size) -> Self {
-        Self::with_all_choices(votes, &without_ungraded_choices_if_answered(text), size)
-    }
-
-    fn with_all_choices(votes: Option<&VoteGrid>, text: &TextPanel, size: Size) -> Self {
+        let text = &without_choices_that_are_ruled_out(text);
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
         let extra_max_rows =
-            extra_rows + EXTRA_ROWS_FOR_EXPLANATION * u16::from(text.explains_answer());
+            extra_rows + EXTRA_ROWS_FOR_EXPLANATION * u16::from(!text.explanation.is_empty());
         let height_with_grid = votes.map(VoteGrid::min_size).map(|grid| {
             required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
         });
@@ -71,43 +69,39 @@ impl TextPanelHeight {
     }
 
     /// Grows the panel of `text` to fit all `page_texts`, so that the cluster doesn't move when one
-    /// text replaces another. The panel takes only rows that the cluster can `spare`. If that hides
-    /// nothing in the cluster, it also makes room to list every choice after a wrong answer.
+    /// text replaces another. It grows to at most `spare_rows`, which the boxes can do without.
     pub(super) fn grown_to_fit(
         self,
         page_texts: &[(TextPanel, Option<VoteGrid>)],
         text: &TextPanel,
         size: Size,
-        spare: SpareHeight,
+        spare_rows: u16,
     ) -> Self {
         let mut height = self.height;
         for (page_text, votes) in page_texts {
-            let trimmed_height = Self::new(votes.as_ref(), page_text, size).height;
             // A task has an extra "Next:" row above the panel. Count that row too, so that the
             // cluster doesn't move when the task begins or ends.
-            let trimmed_height =
-                trimmed_height + u16::from(page_text.is_task) - u16::from(text.is_task);
-            height = height.max(trimmed_height.min(spare.without_collapsing_boxes));
-            let full_height = Self::with_all_choices(votes.as_ref(), page_text, size).height;
-            if page_text.grade == Some(Grade::Wrong) && full_height <= spare.without_hiding_contents
-            {
-                height = height.max(full_height);
-            }
+            let wanted = Self::new(votes.as_ref(), page_text, size).height
+                + u16::from(page_text.is_task)
+                - u16::from(text.is_task);
+            height = height.max(wanted.min(spare_rows));
         }
         Self { height, ..self }
     }
 }
 
-/// Returns a copy of `text`. Once a question is answered, the copy keeps only the choices that are
-/// marked right or wrong.
-fn without_ungraded_choices_if_answered(text: &TextPanel) -> TextPanel {
+/// Returns a copy of `text`. Once the right answer is shown, the copy keeps only the choices that
+/// are marked right or wrong.
+fn without_choices_that_are_ruled_out(text: &TextPanel) -> TextPanel {
     let mut trimmed = text.clone();
-    trimmed.choices.retain(|choice| choice.grade.is_some() || !text.explains_answer());
+    if text.choices.iter().any(|choice| choice.grade == Some(Grade::Right)) {
+        trimmed.choices.retain(|choice| choice.grade.is_some());
+    }
     trimmed
 }
 
-/// Draws the panel. If there are too few rows, an answered question loses its ungraded choices. The
-/// vote grid is drawn whole or not at all.
+/// Draws the panel. If there are too few rows, a question whose answer is shown loses its other
+/// choices. The vote grid is drawn whole or not at all.
 ///
 /// Like the other functions that draw text, it returns `true` if all of the text fits.
 pub(super) fn draw(
@@ -120,7 +114,7 @@ pub(super) fn draw(
     if area.is_empty() {
         return false;
     }
-    let trimmed = &without_ungraded_choices_if_answered(text);
+    let trimmed = &without_choices_that_are_ruled_out(text);
     if let Some(grid) = votes {
         let size = grid.min_size();
         let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
@@ -186,7 +180,7 @@ pub(super) fn draw_text_only_page(
     if !text.choices.is_empty() {
         // The extra row separates the question from its choices.
         let body = centered(1);
-        let above = Rect { y: body.y.saturating_sub(2), height: 1, ..body };
+        let above = Rect { y: body.y.saturating_sub(1), height: 1, ..body };
         draw_grade(text.grade, above.intersection(area), buf);
         return draw_text_and_choices(text, body, buf, clicks);
     }
@@ -202,7 +196,7 @@ pub(super) fn draw_text_only_page(
     draw_prose(&text.markdown, body.centered_horizontally(Constraint::Length(widest)), 0, buf)
 }
 
-/// Draws the text, and the choices at the bottom of `area`.
+/// Draws the explanation and the text, and the choices at the bottom of `area`.
 pub(super) fn draw_text_and_choices(
     text: &TextPanel,
     area: Rect,
@@ -212,7 +206,7 @@ pub(super) fn draw_text_and_choices(
     let heights =
         text.choices.iter().map(|choice| Constraint::Length(choice_height(choice, area.width)));
     let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
-    draw_prose(&text.markdown, areas[0], 0, buf);
+    draw_rows(explanation_and_text_rows(text, area.width), areas[0], buf);
     for (choice, area) in text.choices.iter().zip(&areas[1..]) {
         let number = u8::try_from(choice.number).unwrap_or(u8::MAX);
         let [digit_area, text_area] =
@@ -231,9 +225,24 @@ pub(super) fn draw_text_and_choices(
     text_and_choices_height(text, area.width) <= area.height
 }
 
-/// Draws `markdown` with `gap` rows between its paragraphs, ending with `…` if it doesn't fit.
+/// Returns the rows above the choices. A bar sets the explanation apart from the text that follows.
+fn explanation_and_text_rows(text: &TextPanel, width: u16) -> Vec<Line<'static>> {
+    let explanation_width = width.saturating_sub(display_width(EXPLANATION_BAR));
+    let mut rows = markdown_rows(&text.explanation, explanation_width, 0);
+    for row in &mut rows {
+        row.spans.insert(0, EXPLANATION_BAR.into());
+    }
+    rows.extend(markdown_rows(&text.markdown, width, 0));
+    rows
+}
+
+/// Draws `markdown` with `gap` rows between its paragraphs.
 fn draw_prose(markdown: &str, area: Rect, gap: u16, buf: &mut Buffer) -> bool {
-    let rows = markdown_rows(markdown, area.width, gap);
+    draw_rows(markdown_rows(markdown, area.width, gap), area, buf)
+}
+
+/// Draws `rows`, ending with `…` if they don't fit.
+fn draw_rows(rows: Vec<Line<'_>>, area: Rect, buf: &mut Buffer) -> bool {
     let is_cut_off = rows.len() > area.height.into();
     draw_lines(rows, area, buf);
     if is_cut_off && let Some(last_row) = area.rows().next_back() {
@@ -270,7 +279,8 @@ fn required_panel_height(text: &TextPanel, width: u16) -> u16 {
 }
 
 pub(super) fn text_and_choices_height(text: &TextPanel, width: u16) -> u16 {
-    let prose_height = prose_height(&text.markdown, width, 0);
+    let prose_rows = explanation_and_text_rows(text, width).len();
+    let prose_height = u16::try_from(prose_rows).unwrap_or(u16::MAX);
     let choice_heights = text.choices.iter().map(|choice| choice_height(choice, width));
     choice_heights.fold(prose_height, u16::saturating_add)
 }

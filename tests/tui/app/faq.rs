@@ -285,6 +285,6 @@ fn faq_entry_with_a_quiz_shows_feedback_before_closing() {
         panic!("no question is open:\n{}", tui.text())
     };
     let digit = 1 + choices.iter().position(|choice| choice.is_correct).unwrap();
-    tui.press(&digit.to_string()).shows("Right. In black and white.");
+    tui.press(&digit.to_string()).shows("✓ RIGHT").shows("In black and white.");
     tui.press("space").shows("My page");
 }

@@ -4,14 +4,21 @@
 //! and `<` turn the pages, `H` asks for a hint, and Page Down reveals an answer or a solution's
 //! step.
 
+use std::collections::BTreeSet;
+
+use itertools::iproduct;
+use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::syntax::{Lesson, strip_markdown};
-use paxoscope::lesson::{FrameKind, built_in_lessons};
-use paxoscope::tui::app::Session;
+use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons};
+use paxoscope::tui::app::{App, Key, KeyHint, Session};
 
 use crate::common::screen::{Tui, lesson};
 
 use super::lessons::digit_of_choice;
-use crate::tui::fixtures::{QUESTION_PAGE, TASK_PAGE, sample_lesson, sample_page};
+use crate::full_case_count;
+use crate::tui::fixtures::{
+    LAST_PAGE, QUESTION_PAGE, TASK_PAGE, lessons_to_page_through, sample_lesson, sample_page,
+};
 
 /// Presses `keys`, in which `right` and `wrong` pick a right or a wrong answer, and `solve` solves
 /// the sample lesson's task.
@@ -35,7 +42,9 @@ fn result_says_how_each_question_and_task_went() {
         (QUESTION_PAGE, "wrong z right", "wrong at the first try"),
         (QUESTION_PAGE, "page-down", "skipped"),
         (QUESTION_PAGE, "page-down left right", "answered after seeing"),
-        (QUESTION_PAGE, "> left left right", "answered after seeing"),
+        (QUESTION_PAGE, "page-down left wrong", "answered after seeing"),
+        (QUESTION_PAGE, "wrong space left right", "wrong at the first try"),
+        (QUESTION_PAGE, "> left right", "right at the first try"),
         (TASK_PAGE, "solve", "solved alone"),
         (TASK_PAGE, "solve left H H", "solved alone"),
         (TASK_PAGE, "H > < solve", "solved with hints"),
@@ -47,6 +56,111 @@ fn result_says_how_each_question_and_task_went() {
         play(&mut tui, keys);
         tui.press("end").shows(&format!("Page {page}, {outcome}"));
         tui.shows(&format!(": 1 {outcome}"));
+    }
+}
+
+/// Returns `true` if the answer to a question, or the end of a task, is on screen.
+fn shows_outcome(frame: &LessonFrame) -> bool {
+    let page = frame.page_spec();
+    let has_exercise = page.question().is_some() || page.task().is_some();
+    has_exercise && !frame.is_exercise() && !frame.shows_student_result()
+}
+
+/// Returns `true` if the key bar says that `key` shows an answer or a step of a solution.
+fn is_labeled_as_revealing(app: &App, key: Key) -> bool {
+    let hints = app.key_hints();
+    let names_key = |hint: &&KeyHint| hint.keys.split('/').any(|name| name == key.to_string());
+    // After a wrong answer, every key that goes forward does what Space does.
+    let space = || hints.iter().find(|hint| hint.key == Key::SPACE);
+    hints.iter().find(names_key).or_else(space).is_some_and(|hint| hint.label.starts_with("show"))
+}
+
+/// Presses random keys in `lesson`, and returns the pages on which a key revealed something before
+/// the student had answered or solved them.
+fn pages_revealed_by_random_keys(tui: &mut Tui, rng: &mut Rng) -> BTreeSet<usize> {
+    const KEYS: &str = "> > > < left left left page-up right space page-down H H z 1 2 3 end";
+    let keys: Vec<Key> = KEYS.split(' ').map(|key| key.parse().unwrap()).collect();
+    let (mut outcomes_seen, mut answered, mut revealed) =
+        (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    for _ in 0..150 {
+        let (key, before, step) =
+            (*rng.pick(&keys).unwrap(), tui.frame().clone(), tui.step_number());
+        let is_own_move = matches!(key, Key::Char('1'..='3'));
+        let leaves_lesson = is_own_move && !before.is_exercise()
+            || before.shows_student_result() && [Key::SPACE, Key::Char('z')].contains(&key);
+        if leaves_lesson {
+            continue;
+        }
+        let is_labeled = is_labeled_as_revealing(&tui.app, key);
+        let is_redo = key == Key::Right && tui.run_tree().steps_ahead() > 0 && tui.is_in_task();
+        // `Tui::press` would wait for the search that checks whether a task is still solvable.
+        _ = tui.app.handle_key(key);
+        let after = tui.frame();
+        let has_stayed = after.page == before.page && !after.shows_student_result();
+        let is_new_outcome = shows_outcome(after) && outcomes_seen.insert(after.page);
+        let has_stepped = has_stayed && before.task().is_some() && tui.step_number() > step;
+        if is_own_move && before.is_awaiting_answer() && tui.app.notice().is_none() {
+            answered.insert(before.page);
+        }
+        let is_first_outcome_or_unsolved = is_new_outcome || !outcomes_seen.contains(&after.page);
+        if (is_new_outcome || has_stepped && is_first_outcome_or_unsolved)
+            && !is_own_move
+            && !is_redo
+        {
+            assert!(has_stayed && is_labeled, "{key} on page {}:\n{}", before.page, tui.text());
+            revealed.extend((!answered.contains(&after.page)).then_some(after.page));
+        }
+    }
+    revealed
+}
+
+#[test]
+fn only_a_key_that_says_so_reveals_anything_and_the_result_records_exactly_that() {
+    let mut reveal_count = 0;
+    for (lesson, seed) in iproduct!(lessons_to_page_through(), 0..full_case_count(1)) {
+        if lesson.exercises().next().is_none() {
+            continue;
+        }
+        let mut tui = Tui::lesson(&lesson);
+        let revealed = pages_revealed_by_random_keys(&mut tui, &mut Rng::new(seed));
+        reveal_count += revealed.len();
+        let progress = tui.app.workspace().library().lesson_progress(&lesson).unwrap();
+        for ((page, _), line) in lesson.exercises().zip(progress.result_details(&lesson)) {
+            let admits_it = line.contains("after seeing") || line.contains("steps shown");
+            let is_true = line.contains(", skipped") || admits_it == revealed.contains(&page);
+            assert!(is_true, "{}, seed {seed}: {line}", lesson.id);
+        }
+    }
+    assert!(reveal_count > 10, "{reveal_count}");
+}
+
+#[test]
+fn going_back_leads_to_an_answer_or_a_solution_only_if_it_has_been_shown() {
+    for (page, keys, has_been_shown) in [
+        (QUESTION_PAGE, "> left", false),
+        (QUESTION_PAGE, "wrong > left", false),
+        (QUESTION_PAGE, "wrong right > left", true),
+        (QUESTION_PAGE, "page-down > left", true),
+        (TASK_PAGE, "H > left", false),
+        (TASK_PAGE, "solve > left", true),
+    ] {
+        let mut tui = sample_page(page);
+        play(&mut tui, keys);
+        assert_eq!(
+            (tui.frame().page, shows_outcome(tui.frame())),
+            (page, has_been_shown),
+            "{keys}"
+        );
+    }
+}
+
+#[test]
+fn lesson_that_was_only_clicked_through_reopens_at_its_start() {
+    for (keys, page) in [("page-down page-down > page-down end", 1), ("wrong end", LAST_PAGE)] {
+        let mut tui = sample_page(QUESTION_PAGE);
+        play(&mut tui, keys);
+        let reopened = Session::resume_lesson(&sample_lesson(), tui.app.workspace().library());
+        assert_eq!(reopened.unwrap().frame().unwrap().page, page, "{keys}");
     }
 }
 
@@ -203,6 +317,11 @@ fn pages_that_are_done_say_so_when_they_are_seen_again() {
     tui.press("z").shows("already answered");
     play(tui.press("> >").does_not_show("already"), "solve");
     tui.press("z").shows("already solved");
+
+    // If the header has no room for both, the deliveries matter more.
+    let mut tui = Tui::lesson(&lesson("roles"));
+    tui.enter("j", "9").press_until("page-down", 20, |tui| !tui.is_in_task());
+    tui.press("<").shows("deliveries left: 8 of 8");
 }
 
 #[test]

@@ -73,7 +73,7 @@ fn no_panel_or_faq_entry_reveals_the_answer_to_an_open_question() {
 fn wrong_answer_is_explained_and_can_be_corrected() {
     let mut tui = sample_page(QUESTION_PAGE);
     let [wrong, correct] = [false, true].map(|is_correct| digit_of_choice(&tui, is_correct));
-    tui.press(&wrong).shows("Wrong. An acceptor never waits.");
+    tui.press(&wrong).shows("✗ WRONG").shows("An acceptor never waits.");
     tui.shows("What does A1 do?").shows("Wait ✗");
     tui.press(&correct).shows("It has seen no other.");
     tui.shows("A1 adopts");
@@ -86,9 +86,9 @@ fn only_a_correct_pick_is_called_correct() {
     let revealed = format!("The answer is choice {correct}. It has seen no other.");
     tui.press(&wrong).press("space").shows(&revealed);
     tui.press(&wrong).shows("An acceptor never waits.");
-    tui.press(&correct).does_not_show("Right.");
+    tui.press(&correct).does_not_show("RIGHT");
     tui.press("left").press(&correct);
-    tui.shows("Right. It has seen no other.");
+    tui.shows("✓ RIGHT").shows("It has seen no other.");
 }
 
 #[test]
@@ -485,7 +485,7 @@ fn home_screen_offers_start_to_a_new_user_and_continue_to_a_returning_user() {
 #[test]
 fn continue_opens_the_next_lesson_only_once_the_current_lesson_is_done() {
     let mut tui = Tui::lesson(&lesson("roles"));
-    tui.press("end q space").shows("Roles and messages: not done");
+    tui.enter("j", "5").press("1 end q space").shows("Roles and messages: not done");
     tui.press("home");
     while !tui.frame().shows_student_result() {
         let is_question = tui.frame().is_awaiting_answer();

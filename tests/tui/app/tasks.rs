@@ -4,7 +4,7 @@
 //! of the solution. In a *dead end*, the goal is out of reach. An action that the task forbids runs
 //! in an *experiment*, a copy of the run.
 
-use crate::common::screen::Tui;
+use crate::common::screen::{Tui, lesson};
 
 use crate::tui::fixtures::{TASK_PAGE, sample_page};
 
@@ -40,9 +40,9 @@ fn space_undoes_only_the_mistake() {
     let mut tui =
         race(r#"allow: [deliver], dead_ends: [(when: BallotNum("A0", "0.1"), say: "Too late.")],"#);
     tui.apply("deliver L1>A1").apply("deliver L1>A0");
-    tui.shows("✗ MISTAKE").shows("Mistake: Too late.");
+    tui.shows("✗ MISTAKE").shows("▌Too late.").shows("Instructions.");
     tui.shows("[Space] undo the mistake").shows("[1-9] deliver");
-    tui.press("space").does_not_show("Mistake");
+    tui.press("space").does_not_show("Too late.");
     tui.shows("Instructions.");
     assert_eq!(tui.step_number(), 3);
     tui.apply("deliver L0>A0").shows("✓ SOLVED");
@@ -61,6 +61,30 @@ fn dead_end_is_reported_with_what_was_checked() {
     ] {
         race(rules).apply(moves[0]).apply(moves[1]).shows(reason);
     }
+}
+
+#[test]
+fn move_is_no_mistake_unless_the_search_has_tried_everything_that_is_allowed() {
+    race("allow: [deliver, drop, resend],").apply("drop L0>A0").does_not_show("MISTAKE");
+    race("allow: [deliver, wipe],").apply("deliver L1>A0").does_not_show("MISTAKE");
+}
+
+#[test]
+fn task_goes_on_after_its_run_is_saved_under_a_name() {
+    let mut tui = race(DELIVER_ONLY);
+    tui.press("5").enter("S", "mine").press("1").shows("✓ SOLVED");
+}
+
+#[test]
+fn bug_that_an_exercise_asks_for_is_not_named_by_the_list_of_bugs() {
+    let mut tui = Tui::lesson(&lesson("common-bugs"));
+    tui.enter("j", "Diagnose a wrong proposal").press("!").shows("give away");
+    tui.press("c A 2 !").shows("give away");
+}
+
+#[test]
+fn promise_that_reports_the_chosen_command_gets_the_authors_explanation() {
+    Tui::lesson(&lesson("lost-disk")).press("space 2 2").shows("Leave A1 out");
 }
 
 #[test]
@@ -145,7 +169,7 @@ fn outcomes_are_hidden_until_the_first_hint() {
     assert!(!shows_outcomes(&tui));
     tui.press("H").shows("L0 goes first.");
     assert!(shows_outcomes(&tui));
-    tui.press("H").shows("✓ SOLVED");
+    tui.shows("[H] show a step").press("H").shows("✓ SOLVED");
 }
 
 #[test]

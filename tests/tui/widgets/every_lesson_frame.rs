@@ -47,18 +47,14 @@ struct Change {
 impl Expected {
     fn of(tui: &Tui) -> Self {
         let frame = tui.frame();
-        let mut paragraphs: Vec<String> =
-            strip_markdown(&frame.text).lines().map(str::to_owned).collect();
-        // The frame after a question has no `text`. Its explanation is in the text panel.
         let panel = tui.app.text_panel().unwrap();
-        if paragraphs.is_empty() {
-            paragraphs.push(strip_markdown(&panel.markdown));
-        }
-        // To make room for an explanation, the choices that aren't graded may be left out.
+        let text = strip_markdown(&format!("{}\n{}", panel.explanation, frame.text));
+        let mut paragraphs: Vec<String> = text.lines().map(str::to_owned).collect();
+        // Once the answer is shown, the choices that aren't graded may be left out.
         let kept = panel
             .choices
             .iter()
-            .filter(|choice| choice.grade.is_some() || !panel.explains_answer());
+            .filter(|choice| choice.grade.is_some() || frame.is_awaiting_answer());
         paragraphs.extend(kept.map(|choice| strip_markdown(&choice.text)));
         Self {
             name: format!("{}/{}", frame.lesson.id, frame.page),

@@ -1,13 +1,15 @@
 //! What a lesson shows once a question is answered or a task is over.
 
-use paxoscope::engine::syntax::strip_markdown;
+use itertools::{Itertools, chain};
+use paxoscope::engine::syntax::{Lesson, PageKind, strip_markdown};
 use paxoscope::lesson::FrameKind;
+use paxoscope::tui::app::{App, Key, Session};
 use paxoscope::tui::widgets::screens::plain_text;
 use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::style::{Color, Modifier};
 
 use crate::common::screen::{Tui, lesson};
-use crate::tui::fixtures::lessons_to_page_through;
+use crate::tui::fixtures::{DrawnScreen, lessons_to_page_through};
 
 const QUESTION: &str = r#"Page(title: "T", say: "S.", setup: ["elect L0"], kind: Question(
     ask: "Is it so?", right: (text: "Yes", why: "It is."), wrong: [(text: "No", why: "Look again.")], position: 1))"#;
@@ -50,6 +52,39 @@ fn task_whose_goal_is_out_of_reach_is_done_and_not_solved() {
     assert!(lines.iter().any(|line| line == "Task done."), "{lines:?}");
 }
 
+/// Returns `true` if the words of `markdown` are on the screen in order. The grid of votes may be
+/// drawn between them.
+fn shows_words(screen: &str, markdown: &str) -> bool {
+    let mut on_screen = screen.split_whitespace();
+    let text = strip_markdown(markdown).replace("\n- ", "\n");
+    text.split_whitespace().all(|word| on_screen.any(|other| other == word))
+}
+
+#[test]
+fn every_wrong_answer_keeps_the_picture_the_question_and_all_choices_beside_its_reason() {
+    let mut wrong_answer_count = 0;
+    for lesson in lessons_to_page_through() {
+        let mut tui = Tui::lesson(&lesson);
+        for (index, frame) in tui.lesson_frames().iter().enumerate() {
+            let FrameKind::Question(choices) = &frame.kind else {
+                continue;
+            };
+            tui.app.seek(index);
+            let boxes = DrawnScreen::of(&tui).nodes().collect_vec();
+            for (digit, choice) in (1..).zip(choices).filter(|(_, choice)| !choice.is_correct) {
+                let screen = tui.press(&digit.to_string()).does_not_show("Wrong.").text();
+                let (_, below_banner) = screen.split_once("✗ WRONG").unwrap();
+                let all_choices = choices.iter().map(|choice| &choice.text);
+                let text = chain([&choice.feedback, &frame.text], all_choices).join("\n");
+                assert!(shows_words(&below_banner.replace('▌', " "), &text), "{text}\n{screen}");
+                assert_eq!(DrawnScreen::of(&tui).nodes().collect_vec(), boxes, "{screen}");
+                wrong_answer_count += 1;
+            }
+        }
+    }
+    assert!(wrong_answer_count > 200, "{wrong_answer_count}");
+}
+
 #[test]
 fn question_picked_choice_and_vote_grid_stay_visible_with_the_explanation() {
     for lesson in lessons_to_page_through() {
@@ -60,12 +95,13 @@ fn question_picked_choice_and_vote_grid_stay_visible_with_the_explanation() {
                 continue;
             };
             let ask = strip_markdown(&frame.page_spec().question().unwrap().ask);
-            for digit in 1..=choices.len() {
+            for (digit, choice) in (1..).zip(choices) {
                 tui.app.seek(index);
+                let needs_grid = choice.is_correct || tui.text().contains(": accepted by");
                 tui.press(&digit.to_string()).shows(&format!("[{digit}] "));
                 tui.shows(ask.split(' ').next_back().unwrap());
                 if let Some(votes) =
-                    tui.scene().votes.filter(|_| !tui.pictured_processes().is_empty())
+                    tui.scene().votes.filter(|_| needs_grid && !tui.pictured_processes().is_empty())
                 {
                     tui.shows(&format!("Slot {}: accepted by", votes.slot));
                 }
@@ -75,11 +111,52 @@ fn question_picked_choice_and_vote_grid_stay_visible_with_the_explanation() {
 }
 
 #[test]
-fn choices_hidden_by_a_long_explanation_come_back_with_an_arrow_key() {
+fn every_mistake_that_an_author_explains_fits_between_the_boxes_and_the_goal() {
+    let mut problems = Vec::new();
+    for lesson in lessons_to_page_through() {
+        for frame in Tui::lesson(&lesson).lesson_frames() {
+            let Some(task) = frame.page_spec().task().filter(|_| frame.task().is_some()) else {
+                continue;
+            };
+            for dead_end in &task.dead_ends {
+                // A hint takes the same rows as a mistake, and needs no search for a dead end.
+                let mut copy = Lesson::clone(&lesson);
+                copy.pages.truncate(frame.page);
+                let PageKind::Task(task) = &mut copy.pages[frame.page - 1].kind else {
+                    unreachable!()
+                };
+                task.hints = vec![dead_end.say.clone()];
+                let mut session = Session::lesson(&copy.into()).unwrap();
+                session.go_to_page(frame.page);
+                let mut tui = Tui::home(Vec::new());
+                tui.app = App::showing(session);
+                let box_count = |tui: &Tui| {
+                    DrawnScreen::of(tui).nodes().filter(|(_, area)| area.height > 1).count()
+                };
+                let boxes_before = box_count(&tui);
+                _ = tui.app.handle_key(Key::Char('H'));
+                let overflow = widgets::lesson_frame_overflow(&tui.app, tui.size);
+                if (overflow, box_count(&tui)) != (None, boxes_before) {
+                    problems.push(tui.text());
+                }
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn long_explanation_does_not_hide_the_choices_of_an_open_question() {
     let reason = "Look again. ".repeat(45);
     let mut tui = Tui::pages(&QUESTION.replace("Look again.", &reason));
-    tui.press("2").shows("[2] No").does_not_show("[1] Yes");
-    tui.shows("[↑↓] choices").press("up").shows("[1] Yes");
+    tui.press("2").shows("Is it so?").shows("[1] Yes").shows("[2] No");
+}
+
+#[test]
+fn leader_that_applies_pmax_lists_the_vote_of_the_shared_acceptor() {
+    let mut tui = Tui::lesson(&lesson("safety"));
+    tui.enter("j", "Step 3: pmax").press("3");
+    tui.shows("⟨0.2,1,A⟩ beats ⟨0.1,1,A⟩, ⟨0.0,1,B⟩");
 }
 
 #[test]
@@ -87,23 +164,6 @@ fn browsing_the_other_choices_is_not_a_wrong_answer() {
     let mut tui = Tui::pages(QUESTION);
     tui.press("1").shows("✓ RIGHT");
     tui.press("down").shows("Look again.").does_not_show("WRONG");
-}
-
-#[test]
-fn task_that_was_skipped_is_not_called_solved() {
-    let mut tui = Tui::lesson(&lesson("introduction"));
-    tui.enter("j", "Sell the seat twice, without majorities");
-    tui.press("> left");
-    assert!(tui.frame().shows_solved_task());
-    tui.does_not_show("SOLVED");
-}
-
-#[test]
-fn wrong_answer_keeps_the_other_choices_if_the_picture_has_rows_to_spare() {
-    let mut tui = Tui::lesson(&lesson("acceptors"));
-    tui.enter("j", "p1a with a lower ballot");
-    tui.press("1").shows("✗ WRONG");
-    tui.shows("[2] A p1b").shows("[4] Nothing at all.");
 }
 
 #[test]

@@ -56,11 +56,10 @@ fn no_box_moves_when_a_question_is_answered_or_a_task_is_solved() {
 }
 
 #[test]
-fn mistake_in_a_task_moves_no_box() {
+fn mistake_in_a_task_keeps_the_boxes_and_the_goal() {
     let mut tui = page("safety", "Make L2 propose B");
-    let before = boxes(&tui);
-    tui.press("1").shows("✗ MISTAKE");
-    assert_eq!(boxes(&tui), before);
+    tui.press("1").shows("✗ MISTAKE").shows("A1 voted first").shows("Overlap alone");
+    assert!(boxes(&tui).iter().all(|(_, area)| area.height > 1), "{}", tui.text());
 }
 
 #[test]

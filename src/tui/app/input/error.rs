@@ -129,8 +129,8 @@ pub(crate) enum InputError {
     NoMessageSelected,
     #[error("The rules are fixed during this task.")]
     RulesAreFixedInTask,
-    #[error("The replay would give away what this page hides.")]
-    ReplayWouldSpoil,
+    #[error("That would give away which bug is on. Try it in the sandbox.")]
+    WouldRevealHiddenBug,
     #[error("The model checker could give away the answer. Finish this question or task first.")]
     SearchWouldSpoil,
     #[error("A counterexample could give away an answer here. Try it in the sandbox.")]

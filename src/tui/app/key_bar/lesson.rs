@@ -2,7 +2,7 @@
 //! current *frame*, which is what the lesson shows between two key presses. On a question:
 //!
 //! ```text
-//! [1-2] answer  [PgDn] show the answer  [←] back  [f] faults  [?] help  [q] home
+//! [1-2] answer  [PgDn/→] show the answer  [←] back  [f] faults  [?] help  [q] home
 //! ```
 
 use crate::engine::sim::Action;
@@ -66,19 +66,18 @@ fn back_hint(guide: &Guide) -> KeyHint {
 }
 
 fn question_hints(choice_state: ChoiceState, choice_count: usize) -> Vec<KeyHint> {
+    let reveal = |movement| KeyHint::labeled(movement, "show the answer");
+    let reveal_by_paging = reveal(Move::ClickerNext).with_keys("PgDn/→");
     match choice_state {
-        ChoiceState::Untouched => vec![
-            KeyHint::for_digit_range(choice_count, "answer"),
-            KeyHint::labeled(Move::ClickerNext, "show the answer"),
-        ],
-        ChoiceState::Highlighted(_) => {
-            vec![KeyHint::labeled(Move::Step, "answer"), KeyHint::new(Move::Up)]
+        ChoiceState::Untouched => {
+            vec![KeyHint::for_digit_range(choice_count, "answer"), reveal_by_paging]
         }
-        ChoiceState::Picked(_) => vec![
-            KeyHint::labeled(Move::Step, "the answer"),
-            KeyHint::for_digit_range(choice_count, "try again"),
-            KeyHint::labeled(Move::Up, "choices"),
-        ],
+        ChoiceState::Highlighted(_) => {
+            vec![KeyHint::labeled(Move::Step, "answer"), KeyHint::new(Move::Up), reveal_by_paging]
+        }
+        ChoiceState::Picked(_) => {
+            vec![KeyHint::for_digit_range(choice_count, "try again"), reveal(Move::Step)]
+        }
     }
 }
 
@@ -113,12 +112,14 @@ fn task_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
         .iter()
         .filter(|targeted_command| is_allowed_in_task(targeted_command, guide, scene_input));
     hints.extend(allowed.map(|targeted_command| KeyHint::new(Menu::Target(targeted_command))));
-    hints.extend([KeyHint::new(Move::Hint), back_hint(guide)]);
+    let reveal = |movement| KeyHint::labeled(movement, "show a step");
+    hints.push(if guide.has_hint_left() { KeyHint::new(Move::Hint) } else { reveal(Move::Hint) });
+    hints.push(back_hint(guide));
     hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(guide.has_next_page()));
-    hints.push(KeyHint::new(Move::Reset).available_if(guide.has_steps_in_task()));
     if scene_input.next_message().is_none() {
-        hints.push(KeyHint::labeled(Move::ClickerNext, "show next step"));
+        hints.push(reveal(Move::ClickerNext));
     }
+    hints.push(KeyHint::new(Move::Reset).available_if(guide.has_steps_in_task()));
     hints.push(KeyHint::new(Move::Up).available_if(can_deliver));
     hints
 }

@@ -7,7 +7,6 @@ use super::{
     CommandLine, FaultMenu, HelpScreen, LinePurpose, OptionsMenu, Overlay, ReachabilitySearch,
     TargetPrompt,
 };
-use crate::engine::narration::HideableConcept;
 use crate::engine::sim::next_client_request;
 use crate::engine::syntax::example_reach_query;
 use crate::tui::app::availability::{check_available, current_options};
@@ -85,9 +84,8 @@ fn command_line(
 
 fn bug_overlay(session: &Session) -> Result<Overlay, InputError> {
     let SceneInput { run, view, .. } = session.scene_input();
-    // This task hides which bug is on, and the list would reveal it.
-    if session.has_open_task() && !view.shows_concept(HideableConcept::RuleChanges) {
-        return Err(InputError::RulesAreFixedInTask);
+    if view.hides_enabled_bug(run.world().context()) {
+        return Err(InputError::WouldRevealHiddenBug);
     }
     Ok(bug_picker(&run.world().context().options).into())
 }

@@ -29,7 +29,7 @@ use crate::engine::timeline::{RunTree, run_from_scenario_until_error, scenario_f
 use crate::lesson::{LessonFrame, LessonProgress, frames_for_page, lesson_frames};
 use crate::tui::scene::SceneInput;
 use free_play::{AutoplaySpeed, FreePlay, experiment, navigation};
-use guide::{AfterLastFrame, Guide, position_label};
+use guide::{AfterLastFrame, Guide, earlier_work_label, position_label};
 use selector::{MessageSelector, message_with_digit, neighbor_of_next_message};
 
 /// A run on screen.
@@ -60,6 +60,8 @@ pub struct Heading {
     pub title: String,
     /// The title of the lesson that the page belongs to, if any.
     pub lesson: String,
+    /// Says that the student has done this question or task before, if so.
+    pub earlier_work: &'static str,
     /// The position within the lesson, at the right.
     pub position: String,
 }
@@ -292,6 +294,7 @@ impl Session {
                 Heading {
                     title: title.to_owned(),
                     lesson: frame.lesson.title.to_string(),
+                    earlier_work: earlier_work_label(guide),
                     position: position_label(guide),
                 }
             }

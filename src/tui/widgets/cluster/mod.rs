@@ -103,14 +103,6 @@ pub(super) fn collapses_crowded_labels_to_dots(picture: &ClusterPicture<'_>, are
     picture.has_crowd_drawn_as_dots() && !layout::has_rows_to_spare(area)
 }
 
-/// Returns the height that fits every list and label of the lesson's page, or `None` if the boxes
-/// don't fit side by side in `width` columns.
-pub(super) fn needed_height(picture: &ClusterPicture<'_>, width: u16) -> Option<u16> {
-    let (_, area) =
-        ClusterLayout::at_needed_height(picture, width, measure::needed_rows_on_screen)?;
-    Some(area.height)
-}
-
 /// Returns `true` if `area` is large enough to draw the cluster as boxes.
 pub(super) fn fits_as_boxes(picture: &ClusterPicture<'_>, area: Rect) -> bool {
     ClusterLayout::new(picture, area, None, |_| BTreeMap::new()).is_some()

@@ -221,7 +221,7 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
         Some(frame) if frame.task().is_some() || frame.shows_student_result() => String::new(),
         Some(_) | None => heading.lesson,
     };
-    let parts = [lesson, heading.position];
+    let parts = [&lesson, heading.earlier_work, &heading.position];
     let status = match scene.filter(|_| frame.is_none()) {
         Some(scene) => Line::from(verdict_spans(scene, WIDTH_BEFORE_WRAPPING)),
         None => Line::from(parts.iter().filter(|part| !part.is_empty()).join(" · ")),

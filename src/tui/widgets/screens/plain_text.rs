@@ -84,12 +84,13 @@ fn lesson_text_lines(app: &App) -> Vec<String> {
         let grade = choice.grade.map(|grade| format!(" ({grade})")).unwrap_or_default();
         format!("{marker} [{}] {}{grade}", choice.number, strip_markdown(&choice.text))
     };
-    // Only a finished task needs a line for its grade. After an answer or a mistake, the text
-    // already begins with the grade.
-    let grade =
-        text.grade.filter(|grade| matches!(grade, Grade::Solved | Grade::EndOfImpossibleTask));
-    let mut lines = Vec::from_iter(grade.map(|grade| format!("Task {grade}.")));
-    lines.push(strip_markdown(&text.markdown));
+    let mut lines = Vec::from_iter(text.grade.map(|grade| match grade {
+        Grade::Right => "Right.".to_owned(),
+        Grade::Wrong => "Wrong.".to_owned(),
+        Grade::Mistake => "Mistake.".to_owned(),
+        Grade::Solved | Grade::EndOfImpossibleTask => format!("Task {grade}."),
+    }));
+    lines.extend([&text.explanation, &text.markdown].map(|markdown| strip_markdown(markdown)));
     lines.extend(text.choices.iter().map(choice_line));
     lines
 }

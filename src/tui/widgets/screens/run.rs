@@ -29,7 +29,7 @@ use crate::tui::widgets::cluster::{
     COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH, TableBorder, fits_as_boxes,
 };
 use crate::tui::widgets::key_bar::hint_line;
-use crate::tui::widgets::main_content::{CodeAndLogPanels, SpareHeight};
+use crate::tui::widgets::main_content::{CodeAndLogPanels, rows_left_by_boxes};
 use crate::tui::widgets::status_lines::Narration;
 use crate::tui::widgets::text::{blank_buffer, display_width, nth_row};
 use crate::tui::widgets::text_panel::TextPanelHeight;
@@ -199,7 +199,7 @@ impl RunScreen<'_> {
                 let size = Size::new(area.width, screen_height);
                 let content_and_text =
                     Rect { height: area.height.saturating_sub(narration_rows), ..area };
-                let spare = SpareHeight::of(self.scene, content_and_text);
+                let spare = rows_left_by_boxes(self.scene, content_and_text).unwrap_or(0);
                 let height_for_text = TextPanelHeight::new(votes, text, size);
                 let height_for_page =
                     height_for_text.grown_to_fit(&self.app.page_texts(), text, size, spare);

@@ -18,11 +18,14 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
     let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
     let is_task = frame.task().is_some();
 
-    // Show what the user needs to follow their own steps, unless that would give a task away.
+    // Show what the user needs to follow their own steps, unless that would give an exercise away.
     let mut view = frame.view.clone();
     if !is_task && frame.timed_part.is_none() {
-        view.visible.extend([Chosen, RuleChanges, Status].map(ViewItem::Concept));
+        view.visible.extend([Chosen, Status].map(ViewItem::Concept));
         view.hidden_messages.clear();
+    }
+    if !(frame.is_exercise() && view.hides_enabled_bug(frame.run.world().context())) {
+        view.reveal_concept(RuleChanges);
     }
 
     let looks_like_sandbox = frame.view.shows_concept(SandboxDetails);

@@ -68,17 +68,16 @@ impl ChoiceState {
         texts.into_iter().enumerate().map(row).collect()
     }
 
-    /// Returns the question and the feedback on the selected choice, once that choice has a grade.
+    /// Returns the feedback on the selected choice, once that choice has a grade. It begins with
+    /// the grade, unless the banner for the [student's answer](Self::grade_of_answer) says it.
     pub(super) fn explanation(self, frame: &LessonFrame) -> Option<String> {
         let index = self.selected(frame)?;
-        let opening = match self.grade(frame, index)? {
-            Grade::Right if self.is_picked() => "Right.".to_owned(),
-            Grade::Right => format!("The answer is choice {}.", index + 1),
-            _ => "Wrong.".to_owned(),
-        };
-        let question = &frame.page_spec().question()?.ask;
         let reason = &quiz_choices(frame).get(index)?.feedback;
-        Some(format!("{question}\n**{opening}** {reason}"))
+        Some(match self.grade(frame, index)? {
+            _ if self.is_picked() => reason.clone(),
+            Grade::Right => format!("**The answer is choice {}.** {reason}", index + 1),
+            _ => format!("**Choice {} is wrong.** {reason}", index + 1),
+        })
     }
 
     /// Returns the grade of the student's answer, or `None` if they have only revealed the correct

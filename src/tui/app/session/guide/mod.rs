@@ -18,4 +18,4 @@ pub use choice::{ChoiceRow, Grade};
 pub(crate) use state::AfterLastFrame;
 pub use state::Guide;
 pub use text::TextPanel;
-pub(crate) use text::{page_texts, position_label, text_panel};
+pub(crate) use text::{earlier_work_label, page_texts, position_label, text_panel};

@@ -326,7 +326,7 @@ impl Guide {
     }
 
     fn go_to_previous_frame(&mut self) -> Result<(), InputError> {
-        let previous = self.previous_frame_index()?;
+        let previous = self.work.frame_without_spoiler(self.previous_frame_index()?);
         // Going back into a solved task shows the student's solution with one undo applied.
         if let Some(mut run) = self.work.solution(previous).cloned() {
             run.undo();
@@ -432,6 +432,11 @@ impl Guide {
         self.task.as_ref()?.latest_hint()
     }
 
+    /// Returns `true` if the open task has a hint that hasn't been shown.
+    pub(crate) fn has_hint_left(&self) -> bool {
+        self.task.as_ref().is_some_and(OpenTask::has_hint_left)
+    }
+
     /// Returns `true` if the open task allows `actions`, and they involve at most one message.
     pub(crate) fn task_allows_together(&self, actions: &[Action]) -> bool {
         let message = actions.first().and_then(Action::envelope);
@@ -479,7 +484,8 @@ impl Guide {
         self.has_reached_end |= progress.has_reached_end;
         let page = progress.page_index_in(&self.frame().lesson) + 1;
         let frames = self.work.page_frame_range(self.first_frame_of_page(page).unwrap_or(0));
-        self.go_to_frame(frames.start + progress.frame.min(frames.len() - 1));
+        let index = frames.start + progress.frame.min(frames.len() - 1);
+        self.go_to_frame(self.work.frame_without_spoiler(index));
     }
 
     /// Loads the work that another Paxoscope window has `saved`, and stays on the same frame.

@@ -23,7 +23,8 @@ pub(super) struct StudentWork {
     solutions: BTreeMap<usize, Vec<LessonFrame>>,
     /// Whether the first answer to each question was right, by the title of its page.
     answers: BTreeMap<String, bool>,
-    /// The text of each first answer that was wrong, by the title of its page.
+    /// The text of each first answer that was wrong, by the title of its page, unless the right
+    /// answer had already been shown.
     wrong_answers: BTreeMap<String, String>,
     /// The most revealing kind of help that the student has had on each page, by title.
     help: BTreeMap<String, Help>,
@@ -168,7 +169,7 @@ impl StudentWork {
             return;
         }
         self.answers.insert(title.clone(), choice.is_correct);
-        if !choice.is_correct {
+        if !choice.is_correct && !self.help.contains_key(&title) {
             self.wrong_answers.insert(title, choice.text);
         }
     }
@@ -179,14 +180,29 @@ impl StudentWork {
         self.answers.contains_key(title)
     }
 
-    /// Records that the student got `help` on frame `index`, unless they had already answered its
-    /// question or solved its task.
+    /// Records that the student got `help` on frame `index`, unless their first answer to its
+    /// question was right, or they have solved its task.
     pub(super) fn record_help(&mut self, index: usize, help: Help) {
         let title = self.frames[index].page_spec().title.to_string();
-        if !self.answers.contains_key(&title) && !self.solutions.contains_key(&index) {
+        if self.answers.get(&title) != Some(&true) && !self.solutions.contains_key(&index) {
             let greatest_help = self.help.entry(title).or_insert(help);
             *greatest_help = help.max(*greatest_help);
         }
+    }
+
+    /// Returns `index`, unless that frame would reveal an answer or a solution that the student
+    /// hasn't seen. In that case, returns the frame that poses the question or the task.
+    pub(super) fn frame_without_spoiler(&self, index: usize) -> usize {
+        let first = self.page_frame_range(index).start;
+        let Some(exercise) = (first..index).find(|&other| self.frames[other].is_exercise()) else {
+            return index;
+        };
+        let title = self.frames[exercise].page_spec().title.as_str();
+        let has_seen_outcome = match self.frames[exercise].task() {
+            Some(_) => self.solutions.contains_key(&exercise),
+            None => self.answers.get(title) == Some(&true) || self.help.contains_key(title),
+        };
+        if has_seen_outcome || self.frames[index].shows_student_result() { index } else { exercise }
     }
 
     /// Keeps `run` as the attempt at the task on frame `index`.

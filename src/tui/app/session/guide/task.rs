@@ -70,6 +70,10 @@ impl OpenTask {
         self.task.hints[..self.hints_given].last().map(String::as_str)
     }
 
+    pub(super) const fn has_hint_left(&self) -> bool {
+        self.hints_given < self.task.hints.len()
+    }
+
     pub(super) fn shows_hint_or_mistake(&self) -> bool {
         self.hints_given > 0 || self.mistake().is_some()
     }
@@ -118,10 +122,10 @@ impl OpenTask {
 
     /// Shows the next hint, or takes a step of a solution once all hints have been shown.
     pub(super) fn give_hint(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
-        work.record_help(self.frame_index, Help::Hint);
-        if self.hints_given == self.task.hints.len() {
+        if !self.has_hint_left() {
             return self.take_solution_step(work);
         }
+        work.record_help(self.frame_index, Help::Hint);
         self.hints_given += 1;
         Ok(())
     }

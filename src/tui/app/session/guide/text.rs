@@ -12,6 +12,9 @@ use crate::tui::scene::{SceneInput, vote_grid};
 /// The text of a frame, and the answers to pick from.
 #[derive(Clone, Default)]
 pub struct TextPanel {
+    /// Why an answer is right or wrong, or why a move was a mistake, in Markdown. It goes between
+    /// the banner with the `grade` and the text. It is empty if there is nothing to explain.
+    pub explanation: String,
     /// The text, in the Markdown subset of lessons.
     pub markdown: String,
     /// The numbered choices.
@@ -20,13 +23,6 @@ pub struct TextPanel {
     pub grade: Option<Grade>,
     /// Whether the text poses a task. A task needs room for one more status line, "Next:".
     pub is_task: bool,
-}
-
-impl TextPanel {
-    /// Returns `true` if the text is the feedback on an answer, so that some choice has a grade.
-    pub fn explains_answer(&self) -> bool {
-        self.choices.iter().any(|choice| choice.grade.is_some())
-    }
 }
 
 /// Returns the text of the current frame, with its choices.
@@ -40,6 +36,7 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
             ..panel
         },
         FrameKind::Task(_) => TextPanel {
+            explanation: guide.mistake().unwrap_or_default().to_owned(),
             markdown: task_text(guide),
             grade: guide.mistake().map(|_| Grade::Mistake),
             ..panel
@@ -71,11 +68,12 @@ pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
     texts
 }
 
-/// Returns the author's text of `frame`, or the feedback on the selected choice.
+/// Returns the author's text of `frame`, and the feedback on the selected choice.
 fn panel_of(frame: &LessonFrame, choice_state: ChoiceState) -> TextPanel {
     let texts = quiz_choices(frame).iter().map(|choice| choice.text.clone());
     TextPanel {
-        markdown: choice_state.explanation(frame).unwrap_or_else(|| frame.text.clone()),
+        explanation: choice_state.explanation(frame).unwrap_or_default(),
+        markdown: frame.text.clone(),
         choices: choice_state.rows(frame, texts.collect()),
         grade: choice_state.grade_of_answer(frame),
         is_task: frame.task().is_some(),
@@ -94,14 +92,10 @@ fn task_grade(guide: &Guide) -> Option<Grade> {
     }
 }
 
-/// Returns the latest hint and the instructions. A mistake takes the place of the instructions,
-/// which can't be followed until it is undone.
+/// Returns the latest hint and the instructions.
 fn task_text(guide: &Guide) -> String {
     let hint = guide.latest_hint().map(|hint| format!("**Hint:** {hint}"));
-    match guide.mistake() {
-        Some(reason) => chain([format!("**Mistake:** {reason}")], hint).join("\n"),
-        None => chain(hint, [guide.frame().text.clone()]).join("\n"),
-    }
+    chain(hint, [guide.frame().text.clone()]).join("\n")
 }
 
 /// Returns the position in the lesson, such as `23 of 39 (2/4)` for the second frame of page 23. In
@@ -109,7 +103,7 @@ fn task_text(guide: &Guide) -> String {
 pub(crate) fn position_label(guide: &Guide) -> String {
     let frame = guide.frame();
     let delivery_budget = frame.task().and_then(|task| task.deliveries_left_and_limit(guide.run()));
-    let position = match (delivery_budget, guide.after_last_frame()) {
+    match (delivery_budget, guide.after_last_frame()) {
         (Some((left, limit)), _) => format!("deliveries left: {left} of {limit}"),
         (None, AfterLastFrame::CloseSession) => String::new(),
         _ if frame.shows_student_result() => String::new(),
@@ -117,22 +111,19 @@ pub(crate) fn position_label(guide: &Guide) -> String {
             let page = format!("{} of {}", frame.page, frame.lesson.pages.len());
             page + &frame_counter(guide).unwrap_or_default()
         }
-    };
-    match earlier_work_label(guide) {
-        Some(label) => format!("{label}, {position}"),
-        None => position,
     }
 }
 
 /// Returns a label for a question or task that looks untouched, but that the student did earlier.
-fn earlier_work_label(guide: &Guide) -> Option<&'static str> {
+/// On any other frame, the label is empty.
+pub(crate) fn earlier_work_label(guide: &Guide) -> &'static str {
     let (work, index) = (guide.work(), guide.frame_index());
     if work.solution(index).is_some() {
-        return Some("already solved");
+        return "already solved";
     }
     let is_open =
         guide.frame().is_awaiting_answer() && guide.choice_state() == ChoiceState::Untouched;
-    (is_open && work.is_answered(index)).then_some("already answered")
+    if is_open && work.is_answered(index) { "already answered" } else { "" }
 }
 
 /// Returns ` (2/4)` on the second of a page's four frames. Questions and tasks have no counter.
