@@ -112,7 +112,7 @@ impl Task {
         {
             return Some(dead_end.say.to_string());
         }
-        if *outcome != SearchOutcome::Exhausted || !self.allows_only_searched_actions() {
+        if *outcome != SearchOutcome::Exhausted || !self.solution_uses_only_searched_actions() {
             return None;
         }
         let reason = match self.deliveries_left_and_limit(run) {
@@ -121,7 +121,7 @@ impl Task {
             None if self.is_search_exhaustive() => {
                 "No order of deliveries can reach the goal from here."
             }
-            None => return None,
+            None => "A search found no way to reach the goal from here.",
         };
         Some(reason.to_owned())
     }
@@ -182,18 +182,18 @@ impl Task {
         self.spec.uses_left(kind, &self.action_kinds_so_far(run)).or(default_limit)
     }
 
-    /// Returns `false` if the task allows an action that no search tries, such as wiping a disk.
-    fn allows_only_searched_actions(&self) -> bool {
-        self.spec.allow.iter().all(|kind| Budget::SEARCHED_KINDS.contains(kind))
+    /// Returns `false` if the solution needs an action that no search tries, such as wiping a disk.
+    fn solution_uses_only_searched_actions(&self) -> bool {
+        self.solution.iter().map(Action::kind).all(|kind| Budget::SEARCHED_KINDS.contains(&kind))
     }
 
-    /// Returns `true` if a search tries each kind of action as often as the task permits, so that
-    /// finding nothing proves a dead end.
+    /// Returns `true` if a search covers everything the task permits, so that finding nothing
+    /// proves a dead end.
     fn is_search_exhaustive(&self) -> bool {
         self.spec.allow.iter().all(|kind| match kind {
             ActionKind::Deliver | ActionKind::Drop | ActionKind::Heal => true,
             ActionKind::Submit => false,
-            _ => self.spec.limits.contains_key(kind),
+            _ => self.spec.limits.contains_key(kind) && Budget::SEARCHED_KINDS.contains(kind),
         })
     }
 }

@@ -53,6 +53,7 @@ fn space_undoes_only_the_mistake() {
 fn dead_end_is_reported_with_what_was_checked() {
     for (rules, moves, reason) in [
         (DELIVER_ONLY, ["deliver L1>A1", "deliver L1>A0"], "No order of deliveries"),
+        ("allow: [deliver, submit],", ["deliver L1>A1", "deliver L1>A0"], "A search found no way"),
         (
             "allow: [deliver, resend], limits: {deliver: 1},",
             ["resend L0", "deliver L0>A1"],
@@ -64,9 +65,15 @@ fn dead_end_is_reported_with_what_was_checked() {
 }
 
 #[test]
-fn move_is_no_mistake_unless_the_search_has_tried_everything_that_is_allowed() {
+fn move_is_no_mistake_if_an_action_that_the_solution_does_not_use_can_repair_it() {
     race("allow: [deliver, drop, resend],").apply("drop L0>A0").does_not_show("MISTAKE");
-    race("allow: [deliver, wipe],").apply("deliver L1>A0").does_not_show("MISTAKE");
+}
+
+#[test]
+fn hint_undoes_a_mistake_so_that_it_can_be_followed() {
+    let mut tui = race(DELIVER_ONLY);
+    tui.press("4").shows("MISTAKE").press("H").does_not_show("MISTAKE").shows("L0 goes first.");
+    tui.press("1").shows("✓ SOLVED");
 }
 
 #[test]
