@@ -162,7 +162,7 @@ fn page_body_html(
         if audience == Audience::Student && !is_in_student_handout(page_frames, index) {
             continue;
         }
-        if frame.text != last_text {
+        if !last_text.ends_with(&frame.text) {
             html += &markdown_to_block_html(&frame.text);
             last_text = &frame.text;
         }

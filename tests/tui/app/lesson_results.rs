@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use itertools::iproduct;
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::syntax::{Lesson, strip_markdown};
-use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons};
+use paxoscope::lesson::{FrameKind, Help, LessonFrame, built_in_lessons};
 use paxoscope::tui::app::{App, Key, KeyHint, Session};
 
 use crate::common::screen::{Tui, lesson};
@@ -50,7 +50,8 @@ fn result_says_how_each_question_and_task_went() {
         (TASK_PAGE, "H > < solve", "solved with hints"),
         (TASK_PAGE, "H H", "solved with steps shown"),
         (TASK_PAGE, "page-down", "solved with steps shown"),
-        (TASK_PAGE, "H", "skipped"),
+        (TASK_PAGE, "H", "tried but not solved"),
+        (TASK_PAGE, ">", "skipped"),
     ] {
         let mut tui = sample_page(page);
         play(&mut tui, keys);
@@ -70,9 +71,7 @@ fn shows_outcome(frame: &LessonFrame) -> bool {
 fn is_labeled_as_revealing(app: &App, key: Key) -> bool {
     let hints = app.key_hints();
     let names_key = |hint: &&KeyHint| hint.keys.split('/').any(|name| name == key.to_string());
-    // After a wrong answer, every key that goes forward does what Space does.
-    let space = || hints.iter().find(|hint| hint.key == Key::SPACE);
-    hints.iter().find(names_key).or_else(space).is_some_and(|hint| hint.label.starts_with("show"))
+    hints.iter().find(names_key).is_some_and(|hint| hint.label.starts_with("show"))
 }
 
 /// Presses random keys in `lesson`, and returns the pages on which a key revealed something before
@@ -125,10 +124,18 @@ fn only_a_key_that_says_so_reveals_anything_and_the_result_records_exactly_that(
         let revealed = pages_revealed_by_random_keys(&mut tui, &mut Rng::new(seed));
         reveal_count += revealed.len();
         let progress = tui.app.workspace().library().lesson_progress(&lesson).unwrap();
-        for ((page, _), line) in lesson.exercises().zip(progress.result_details(&lesson)) {
-            let admits_it = line.contains("after seeing") || line.contains("steps shown");
-            let is_true = line.contains(", skipped") || admits_it == revealed.contains(&page);
-            assert!(is_true, "{}, seed {seed}: {line}", lesson.id);
+        for ((number, page), line) in lesson.exercises().zip(progress.result_details(&lesson)) {
+            let is_admitted = if line.contains(", skipped") || line.contains(", tried") {
+                progress.help.get(page.title.as_str()) == Some(&Help::Solution)
+            } else {
+                line.contains("after seeing") || line.contains("steps shown")
+            };
+            assert_eq!(
+                is_admitted,
+                revealed.contains(&number),
+                "{}, seed {seed}: {line}",
+                lesson.id
+            );
         }
     }
     assert!(reveal_count > 10, "{reveal_count}");

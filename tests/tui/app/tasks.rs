@@ -85,8 +85,8 @@ fn task_goes_on_after_its_run_is_saved_under_a_name() {
 #[test]
 fn bug_that_an_exercise_asks_for_is_not_named_by_the_list_of_bugs() {
     let mut tui = Tui::lesson(&lesson("common-bugs"));
-    tui.enter("j", "Diagnose a wrong proposal").press("!").shows("give away");
-    tui.press("c A 2 !").shows("give away");
+    tui.enter("j", "Diagnose a wrong proposal").press("!").shows("doesn't list");
+    tui.press("c A 2 !").shows("doesn't list");
 }
 
 #[test]
@@ -176,7 +176,7 @@ fn outcomes_are_hidden_until_the_first_hint() {
     assert!(!shows_outcomes(&tui));
     tui.press("H").shows("L0 goes first.");
     assert!(shows_outcomes(&tui));
-    tui.shows("[H] show a step").press("H").shows("✓ SOLVED");
+    tui.shows("[H/PgDn] show a step").press("H").shows("✓ SOLVED");
 }
 
 #[test]

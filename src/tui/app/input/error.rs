@@ -129,7 +129,7 @@ pub(crate) enum InputError {
     NoMessageSelected,
     #[error("The rules are fixed during this task.")]
     RulesAreFixedInTask,
-    #[error("That would give away which bug is on. Try it in the sandbox.")]
+    #[error("This page doesn't list the bugs that are on. Try that in the sandbox.")]
     WouldRevealHiddenBug,
     #[error("The model checker could give away the answer. Finish this question or task first.")]
     SearchWouldSpoil,

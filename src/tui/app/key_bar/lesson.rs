@@ -2,7 +2,7 @@
 //! current *frame*, which is what the lesson shows between two key presses. On a question:
 //!
 //! ```text
-//! [1-2] answer  [PgDn/→] show the answer  [←] back  [f] faults  [?] help  [q] home
+//! [1-2] answer  [PgDn] show the answer  [←] back  [f] faults  [?] help  [q] home
 //! ```
 
 use crate::engine::sim::Action;
@@ -67,16 +67,22 @@ fn back_hint(guide: &Guide) -> KeyHint {
 
 fn question_hints(choice_state: ChoiceState, choice_count: usize) -> Vec<KeyHint> {
     let reveal = |movement| KeyHint::labeled(movement, "show the answer");
-    let reveal_by_paging = reveal(Move::ClickerNext).with_keys("PgDn/→");
     match choice_state {
         ChoiceState::Untouched => {
-            vec![KeyHint::for_digit_range(choice_count, "answer"), reveal_by_paging]
+            vec![KeyHint::for_digit_range(choice_count, "answer"), reveal(Move::ClickerNext)]
         }
         ChoiceState::Highlighted(_) => {
-            vec![KeyHint::labeled(Move::Step, "answer"), KeyHint::new(Move::Up), reveal_by_paging]
+            vec![
+                KeyHint::labeled(Move::Step, "answer"),
+                KeyHint::new(Move::Up),
+                reveal(Move::ClickerNext),
+            ]
         }
         ChoiceState::Picked(_) => {
-            vec![KeyHint::for_digit_range(choice_count, "try again"), reveal(Move::Step)]
+            vec![
+                KeyHint::for_digit_range(choice_count, "try again"),
+                reveal(Move::Step).with_keys("Space/PgDn/→"),
+            ]
         }
     }
 }
@@ -112,11 +118,17 @@ fn task_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
         .iter()
         .filter(|targeted_command| is_allowed_in_task(targeted_command, guide, scene_input));
     hints.extend(allowed.map(|targeted_command| KeyHint::new(Menu::Target(targeted_command))));
+    // With a message selected, Page Down delivers it.
+    let page_down_reveals = scene_input.next_message().is_none();
     let reveal = |movement| KeyHint::labeled(movement, "show a step");
-    hints.push(if guide.has_hint_left() { KeyHint::new(Move::Hint) } else { reveal(Move::Hint) });
+    hints.push(match (guide.has_hint_left(), page_down_reveals) {
+        (true, _) => KeyHint::new(Move::Hint),
+        (false, true) => reveal(Move::Hint).with_keys("H/PgDn"),
+        (false, false) => reveal(Move::Hint),
+    });
     hints.push(back_hint(guide));
     hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(guide.has_next_page()));
-    if scene_input.next_message().is_none() {
+    if page_down_reveals && guide.has_hint_left() {
         hints.push(reveal(Move::ClickerNext));
     }
     hints.push(KeyHint::new(Move::Reset).available_if(guide.has_steps_in_task()));

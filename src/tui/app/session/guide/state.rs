@@ -278,6 +278,8 @@ impl Guide {
                 self.change_task(OpenTask::undo)
             }
             Move::Step | Move::Confirm if takes_choice => self.confirm_choice(),
+            // → turns the pages too, so one press too many must not give the answer away.
+            Move::Forward if self.is_answer_still_hidden() => self.confirm_choice(),
             Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => {
                 self.advance_to(self.next_frame_index())
             }
@@ -356,6 +358,11 @@ impl Guide {
     /// lists.
     pub(crate) fn is_result_row_selected(&self) -> bool {
         self.frame().shows_student_result() && self.choice_state != ChoiceState::Untouched
+    }
+
+    fn is_answer_still_hidden(&self) -> bool {
+        self.frame().is_awaiting_answer()
+            && self.work.frame_without_spoiler(self.frame_index + 1) == self.frame_index
     }
 
     /// Picks the choice with `digit`. If the answer is already revealed, only highlights the

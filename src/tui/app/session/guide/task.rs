@@ -120,12 +120,14 @@ impl OpenTask {
         self.replace_attempt(work, run);
     }
 
-    /// Shows the next hint, or takes a step of a solution once all hints have been shown.
+    /// Rewinds from a dead end, where no hint could be followed, and shows the next hint. Once all
+    /// hints have been shown, takes a step of a solution instead.
     pub(super) fn give_hint(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         if !self.has_hint_left() {
             return self.take_solution_step(work);
         }
         work.record_help(self.frame_index, Help::Hint);
+        self.undo_to_solvable_state(work);
         self.hints_given += 1;
         Ok(())
     }

@@ -92,9 +92,10 @@ fn task_grade(guide: &Guide) -> Option<Grade> {
     }
 }
 
-/// Returns the latest hint and the instructions.
+/// Returns the latest hint and the instructions. A mistake takes the place of the hint.
 fn task_text(guide: &Guide) -> String {
-    let hint = guide.latest_hint().map(|hint| format!("**Hint:** {hint}"));
+    let hint = guide.latest_hint().filter(|_| guide.mistake().is_none());
+    let hint = hint.map(|hint| format!("**Hint:** {hint}"));
     chain(hint, [guide.frame().text.clone()]).join("\n")
 }
 
