@@ -187,3 +187,8 @@ fn words_like_help_and_undo_work_on_any_screen_but_are_text_in_a_search() {
     let output = run_plain(&["sandbox"], "space\nundo\n/\nundo\n");
     assert_in_order(&output, &["step 1", "step 0", "How do I undo a step?"]);
 }
+
+#[test]
+fn line_after_a_refused_action_is_a_key_again() {
+    assert_in_order(&run_plain(&["sandbox"], "crash A9\ne 1\n"), &["A9", "L1 starts an election"]);
+}
