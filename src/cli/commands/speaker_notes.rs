@@ -10,6 +10,7 @@ use std::time::Duration;
 use std::{fs, io, thread};
 
 use ratatui::DefaultTerminal;
+use ratatui::layout::Size;
 use ratatui::widgets::Paragraph;
 
 use crate::cli::file_io::CliError;
@@ -38,14 +39,24 @@ fn follow_main_window(mut terminal: DefaultTerminal) -> io::Result<()> {
         let notes = notes_file().and_then(|path| fs::read_to_string(path).ok());
         let lines = notes.as_deref().unwrap_or(NO_LESSON_TEXT).lines();
         let text: Vec<_> = lines.map(escape_unprintable).collect();
-        let rows = wrap_with_hanging_indent(&text.join("\n"), terminal.size()?.width, "");
-        let paragraph = Paragraph::new(rows.join("\n"));
+        let paragraph =
+            Paragraph::new(rows_that_fit(&text.join("\n"), terminal.size()?).join("\n"));
         terminal.draw(|screen| screen.render_widget(paragraph, screen.area()))?;
         // Any other key was probably meant for the main window.
         if let Some(Key::Char('q') | Key::Ctrl('c') | Key::Esc) = input.poll_key(POLL_INTERVAL)? {
             return Ok(());
         }
     }
+}
+
+/// Wraps `text` for a window of `size`. If it is too long, the last row says so.
+fn rows_that_fit(text: &str, size: Size) -> Vec<String> {
+    let mut rows = wrap_with_hanging_indent(text, size.width, "");
+    if rows.len() > size.height.into() {
+        rows.truncate(size.height.saturating_sub(1).into());
+        rows.push("… Enlarge this window to see the rest.".to_owned());
+    }
+    rows
 }
 
 /// Writes the notes file from the main window.
@@ -120,6 +131,12 @@ mod tests {
     use super::*;
     use crate::engine::syntax::Lesson;
     use crate::lesson::lesson_frames;
+
+    #[test]
+    fn window_that_is_too_small_says_so() {
+        assert_eq!(rows_that_fit("a\nb", Size::new(60, 2)), ["a", "b"]);
+        assert!(rows_that_fit("a\nb\nc", Size::new(60, 2))[1].contains("Enlarge"));
+    }
 
     #[test]
     fn notes_include_the_text_the_answer_and_the_next_title() {
