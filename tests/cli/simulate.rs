@@ -71,7 +71,7 @@ fn check_warns_when_timed_actions_skip_what_was_due() {
     let text = r#"Scenario(format: 2, actions: ["at 0ms: elect L0", "at 3s: crash L0"])"#;
     std::fs::write(directory.path().join("run.ron"), text).unwrap();
     let checked = paxoscope(directory.path(), &["check", "run.ron"]);
-    assert!(checked.out.contains("action 2 skips steps"), "{checked:?}");
+    assert!(checked.err.contains("action 2 skips steps"), "{checked:?}");
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn saved_run_includes_the_crash_and_passes_check() {
     assert!(saved.contains("\"at 1500ms: crash L1\""));
     let checked = paxoscope(directory.path(), &["check", "run.ron"]);
     assert_eq!(checked.code, Some(0), "{checked:?}");
-    assert!(!checked.out.contains("warning"), "{checked:?}");
+    assert!(checked.err.is_empty(), "{checked:?}");
 }
 
 #[test]
@@ -146,4 +146,17 @@ fn colocated_cluster_reports_one_utilization_for_all_roles() {
     let output = paxoscope(directory.path(), &arguments("--servers 3 --seconds 2"));
     assert!(output.out.contains("Server utilization"), "{output:?}");
     assert_eq!(output.out.matches("utilization").count(), 1);
+}
+
+#[test]
+fn saved_simulation_gives_the_same_figures_and_refuses_other_settings() {
+    let directory = tempfile::tempdir().unwrap();
+    let simulate = |flags| paxoscope(directory.path(), &arguments(flags));
+    let original = simulate("--seconds 2 --loss 5 --save run.ron");
+    assert_eq!(simulate("run.ron"), original);
+    assert!(simulate("run.ron --loss 0").err.contains("has its timing already"));
+    assert!(simulate("run.ron --seconds 1").err.contains("takes 2 s already"));
+    assert_eq!(simulate("run.ron --seconds 3").code, Some(0));
+    assert!(simulate("--seconds 1 --save -").out.ends_with(")\n"));
+    assert!(!simulate("--seconds 1 --save -").out.contains("Elections"));
 }

@@ -19,8 +19,6 @@ use crate::tui::widgets::{Overflow, STANDARD_SCREEN_SIZE};
 /// The commented lesson that `new-lesson` starts from.
 pub(super) const LESSON_TEMPLATE: &str = include_str!("../../../assets/lesson-template.ron");
 
-type SummaryOrErrors = Result<String, Vec<FileError>>;
-
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Files to validate [default: the built-in lessons and your own]
@@ -110,7 +108,7 @@ fn check_file_and_print(name: &str, text: &str) -> Result<bool, CliError> {
     }
 }
 
-fn check_and_summarize_lesson(name: &str, text: &str) -> SummaryOrErrors {
+fn check_and_summarize_lesson(name: &str, text: &str) -> Result<String, Vec<FileError>> {
     let (lesson, summary) = parse_and_validate(name, text)?;
     check_lesson_fits_screen(lesson).map_err(|error| vec![error])?;
     let counts = [
@@ -190,13 +188,16 @@ fn check_and_summarize_scenario(name: &str, text: &str) -> Result<String, FileEr
     warn_of_unsafe_quorums(run.world().context());
     let actions = format_count(run.step_number() as usize, "action", "actions");
     let violation = describe_first_violation(&run).unwrap_or_default();
-    let Some(step) = run.first_step_that_skips_time() else {
-        return Ok(format!("{actions}{violation}"));
-    };
-    Ok(format!(
-        "{actions}{violation}\nwarning: action {step} skips steps that were due earlier; to let \
-         the clock run between the lines, write `timetable` instead of `actions`"
-    ))
+    // Paxoscope writes a position into every file. In its own runs, skipping was the user's choice.
+    if scenario.saved_position.is_none()
+        && let Some(step) = run.first_step_that_skips_time()
+    {
+        file_io::print_to_stderr(&format!(
+            "warning: action {step} skips steps that were due earlier; to let the clock run \
+             between the lines, write `timetable` instead of `actions`"
+        ));
+    }
+    Ok(format!("{actions}{violation}"))
 }
 
 /// Warns if the quorums of the two phases need not intersect. This is not an error, because unsafe

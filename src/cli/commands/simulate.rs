@@ -31,7 +31,7 @@ const DEFAULT_RUN_DURATION: Duration = Duration::from_secs(30);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// A scenario with a timetable; see `paxoscope formats`. The flags give its initial settings
+    /// A saved run, or a scenario with a timetable; see `paxoscope formats`
     #[arg(value_name = "FILE", conflicts_with = "ClusterArgs")]
     file: Option<PathBuf>,
     #[command(flatten)]
@@ -39,12 +39,24 @@ pub(crate) struct Args {
     /// Number of slots that a replica may have in progress [default: 5]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..))]
     window: Option<u32>,
+    /// Length of the run in virtual seconds [default: that of the file, or 30]
+    #[arg(long, value_name = "SECONDS", value_parser = parse_seconds)]
+    seconds: Option<Duration>,
+    #[command(flatten)]
+    timing: Option<TimingArgs>,
+    /// Save the run to a new file, which `paxoscope sandbox` can open
+    #[arg(long, value_name = "RUN.ron")]
+    save: Option<PathBuf>,
+    /// Print the metrics as a JSON object
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(clap::Args, Debug)]
+struct TimingArgs {
     /// Seed for jitter and loss; the same seed gives the same run
     #[arg(long, value_name = "N", default_value_t = TimingSettings::default().seed)]
     seed: u64,
-    /// Length of the run in virtual seconds [default: that of the timetable, or 30]
-    #[arg(long, value_name = "SECONDS", value_parser = parse_seconds)]
-    seconds: Option<Duration>,
     /// Mean one-way message delay
     #[arg(long, value_name = "MS", default_value_t = 100)]
     delay_ms: u64,
@@ -70,12 +82,6 @@ pub(crate) struct Args {
     /// Retry policy of a preempted leader
     #[arg(long, value_name = "POLICY", default_value = "fixed", value_parser = back_off_parser())]
     back_off: BackOff,
-    /// Save the run to a new file, which `paxoscope sandbox` can open
-    #[arg(long, value_name = "RUN.ron")]
-    save: Option<PathBuf>,
-    /// Print the metrics as a JSON object
-    #[arg(long)]
-    json: bool,
 }
 
 fn parse_seconds(text: &str) -> Result<Duration, String> {
@@ -99,8 +105,8 @@ fn back_off_parser() -> impl TypedValueParser<Value = BackOff> {
     PossibleValuesParser::new(BackOff::VARIANTS).try_map(|name| name.parse::<BackOff>())
 }
 
-impl Args {
-    fn timing_settings(&self) -> TimingSettings {
+impl TimingArgs {
+    fn settings(&self) -> TimingSettings {
         TimingSettings {
             seed: self.seed,
             delay: Duration::from_millis(self.delay_ms),
@@ -112,6 +118,27 @@ impl Args {
             timeout: Duration::from_millis(self.timeout_ms),
             back_off: self.back_off,
         }
+    }
+}
+
+impl Args {
+    /// Returns the clock that continues `run`: its own if it is timed, or else a new one.
+    fn clock_for(&self, run: &RunTree) -> Result<Clock, String> {
+        let Some(clock) = run.clock() else {
+            let settings = self.timing.as_ref().map(TimingArgs::settings).unwrap_or_default();
+            return Clock::new(settings, run.world()).map_err(|error| error.to_string());
+        };
+        if self.timing.is_some() {
+            let message = "this run has its timing already; leave out flags such as `--loss`";
+            return Err(message.to_owned());
+        }
+        if self.seconds.is_some_and(|seconds| seconds < clock.now()) {
+            let length = clock.now().as_secs_f64();
+            return Err(format!(
+                "this run takes {length} s already; `--seconds` can only extend it"
+            ));
+        }
+        Ok(clock.clone())
     }
 
     /// Returns the scenario that the flags describe, and the file that it came from, if any.
@@ -134,9 +161,10 @@ impl Args {
     }
 
     /// Cuts `timetable` off at the end of the run, and adds an empty line at that time so that the
-    /// clock runs until then.
-    fn lines_to_play(&self, mut timetable: Vec<TimedLine>) -> Vec<TimedLine> {
-        let last_time = timetable.iter().map(|line| line.time).max().filter(|time| !time.is_zero());
+    /// clock runs until then. The file's other actions have taken until `now`.
+    fn lines_to_play(&self, mut timetable: Vec<TimedLine>, now: Duration) -> Vec<TimedLine> {
+        let times = timetable.iter().map(|line| line.time).chain([now]);
+        let last_time = times.max().filter(|time| !time.is_zero());
         let end = self.seconds.or(last_time).unwrap_or(DEFAULT_RUN_DURATION);
         let kept_line_count = timetable.iter().take_while(|line| line.time <= end).count();
         timetable.truncate(kept_line_count);
@@ -166,11 +194,16 @@ impl ScenarioFile {
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let progress = SimulationProgress::default();
     let (summary, run) = file_io::run_showing_progress(&progress, || simulate(args, &progress))?;
-    if args.json {
-        let json = serde_json::to_string_pretty(&summary).expect("all keys are strings");
-        file_io::print(&format!("{json}\n"))?;
+    let report = if args.json {
+        serde_json::to_string_pretty(&summary).expect("all keys are strings") + "\n"
     } else {
-        file_io::print(&summary.format_table())?;
+        summary.format_table()
+    };
+    // With `--save -`, the report would make the run on standard output unreadable.
+    if args.save.as_deref().is_some_and(file_io::is_stdio) {
+        file_io::print_to_stderr(report.trim_end());
+    } else {
+        file_io::print(&report)?;
     }
     if let Some(path) = &args.save {
         file_io::write_new_file(path, &scenario_from_run(&run, "Simulation").to_ron())?;
@@ -188,15 +221,12 @@ fn simulate(
     progress: &SimulationProgress,
 ) -> Result<(SimulationSummary, RunTree), CliError> {
     let (mut scenario, file) = args.scenario()?;
-    let lines = args.lines_to_play(std::mem::take(&mut scenario.timetable));
+    let timetable = std::mem::take(&mut scenario.timetable);
     let mut run = run_from_scenario(&scenario).map_err(|error| file.to_cli_error(&error))?;
     run.jump_to_end();
     warn_of_unsafe_quorums(run.world().context());
-    let clock = match run.clock() {
-        Some(clock) => clock.clone(),
-        None => Clock::new(args.timing_settings(), run.world())
-            .map_err(|error| CliError::Usage(error.to_string()))?,
-    };
+    let clock = args.clock_for(&run).map_err(CliError::Usage)?;
+    let lines = args.lines_to_play(timetable, clock.now());
     if let Some(path) = &args.save {
         file_io::reject_existing_file(path)?;
         run.set_timing(Some(clock.settings().clone()))
