@@ -60,7 +60,7 @@ impl ClusterArgs {
 pub(crate) struct DisplayFlags {
     /// Use line mode (for screen readers and scripts)
     #[arg(long, global = true)]
-    plain: bool,
+    pub(super) plain: bool,
     /// Use bold colors and never dim text (for projectors)
     #[arg(long, global = true)]
     high_contrast: bool,
@@ -91,6 +91,15 @@ impl DisplayFlags {
             is_monochrome: no_color || lacks_colors,
             is_high_contrast: self.high_contrast,
             is_ascii: self.ascii || lacks_unicode,
+        }
+    }
+
+    /// Returns only what the flags ask for, because a file isn't viewed in this terminal.
+    pub(crate) const fn display_options_for_file(&self) -> DisplayOptions {
+        DisplayOptions {
+            is_monochrome: false,
+            is_high_contrast: self.high_contrast,
+            is_ascii: self.ascii,
         }
     }
 

@@ -166,3 +166,11 @@ fn impossible_state_can_be_drawn_by_way_of_a_bug() {
     let run = std::fs::read_to_string(directory.path().join("q.ron")).unwrap();
     insta::assert_snapshot!(export(&run, &["--view=acceptors", "--format=text"]));
 }
+
+#[test]
+fn votes_figure_has_the_grid_even_if_the_slide_does_not_draw_it() {
+    let directory = tempfile::tempdir().unwrap();
+    let arguments = ["export", "slides/33", "--view=votes", "--format=text"];
+    let output = paxoscope(directory.path(), &arguments);
+    assert!(output.out.contains("accepted by") && output.out.contains('✓'), "{output:?}");
+}

@@ -69,7 +69,7 @@ fn error_for_a_lesson_in_format_2_says_that_lessons_have_format_1() {
 #[test]
 fn export_neither_overwrites_a_file_nor_prints_an_empty_figure() {
     let dir = file_of_each_kind();
-    assert_refused(&dir, "export run.ron -o run.ron", "already exists");
+    assert_refused(&dir, "export run.ron --format text -o run.ron", "already exists");
     assert_refused(&dir, "export slides/1 --format text", "--view screen");
     assert_refused(&dir, "export slides/1", "--view screen");
 }

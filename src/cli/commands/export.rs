@@ -36,7 +36,8 @@ pub(crate) struct Args {
     /// Output format
     #[arg(long, value_enum, default_value_t = ExportFormat::Svg)]
     format: ExportFormat,
-    /// Export the state after N steps of a run, or N key presses of a lesson
+    /// Export the state after N steps of a run, or N key presses of a lesson,
+    /// where the whole solution of a task counts as one
     /// [default: the run's saved step or else its last, or the first page]
     #[arg(long, value_name = "N", verbatim_doc_comment)]
     step: Option<usize>,
@@ -93,11 +94,18 @@ enum ExportError {
     EndBeforeStart,
     #[error("there is no step {step}: the last step is {last}")]
     NoSuchStep { step: usize, last: usize },
-    #[error("there is no run to export")]
-    NoRun,
+    #[error("`{flag}` has no effect with `{other}`; leave it out")]
+    FlagWithoutEffect { flag: &'static str, other: &'static str },
+    #[error(
+        "the image is an SVG, so its name must end in .svg; to get a PNG or a PDF, convert it, as \
+         in `rsvg-convert --format png --output a.png a.svg`"
+    )]
+    NotAnSvgName,
+    #[error("only `--format svg` writes an image; choose a name that doesn't end in .svg")]
+    NotAnImage,
     #[error(transparent)]
     Log(#[from] UnsupportedReconfiguration),
-    #[error("there are no votes to show at this step: no leader has sent a p2a yet")]
+    #[error("no acceptor has voted by this step")]
     NoVotes,
     #[error("this page has no such picture; export its text with --view screen")]
     EmptyFigure,
@@ -125,13 +133,51 @@ fn parse_size(text: &str) -> Result<(u16, u16), ExportError> {
 }
 
 pub(crate) fn run(args: &Args, flags: &DisplayFlags) -> Result<ExitCode, CliError> {
+    let display = flags.display_options_for_file();
+    check_flags_apply(args, display)?;
+    check_name_fits_format(args)?;
     let (session, load_error) = load::load_run_or_lesson(&args.name)?;
-    let output = export(session, args, flags.display_options())?;
+    let output = export(session, args, display)?;
     file_io::write_new_file(&args.output, &output)?;
     // A run is exported up to its first invalid action. Fail anyway, so that a script notices.
     match load_error {
         Some(error) => Err(error.into()),
         None => Ok(ExitCode::SUCCESS),
+    }
+}
+
+/// Fails if a flag would be ignored, given the format and the view.
+fn check_flags_apply(args: &Args, display: DisplayOptions) -> Result<(), ExportError> {
+    let colors = [("--light", args.light), ("--high-contrast", display.is_high_contrast)];
+    let size = [("--size", args.size.is_some())];
+    let drawing = [("--view", args.view != ExportView::Cluster), ("--ascii", display.is_ascii)];
+    let refuse = |other, flags: &[(&'static str, bool)]| match flags
+        .iter()
+        .find(|(_, is_given)| *is_given)
+    {
+        Some(&(flag, _)) => Err(ExportError::FlagWithoutEffect { flag, other }),
+        None => Ok(()),
+    };
+    match args.format {
+        ExportFormat::Svg => {}
+        ExportFormat::Text => refuse("--format text", &colors)?,
+        ExportFormat::Log => refuse("--format log", &[&colors[..], &size, &drawing].concat())?,
+    }
+    match args.view {
+        ExportView::Cluster | ExportView::Acceptors | ExportView::Screen => Ok(()),
+        ExportView::Votes => refuse("--view votes", &size),
+        ExportView::Sequence => refuse("--view sequence", &size),
+    }
+}
+
+/// Fails if the extension of the output file promises another format.
+fn check_name_fits_format(args: &Args) -> Result<(), ExportError> {
+    let has_svg_name =
+        args.output.extension().map(|extension| extension.eq_ignore_ascii_case("svg"));
+    match (args.format == ExportFormat::Svg, has_svg_name) {
+        (true, Some(false)) => Err(ExportError::NotAnSvgName),
+        (false, Some(true)) => Err(ExportError::NotAnImage),
+        _ => Ok(()),
     }
 }
 
@@ -142,14 +188,14 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
     let mut first_diagram_step = 1;
     if args.end_step.is_some() {
         app.seek(*positions.start());
-        first_diagram_step = screen_scene(&app)?.history.run.step_number().max(1);
+        first_diagram_step = screen_scene(&app).history.run.step_number().max(1);
     }
     app.seek(*positions.end());
     let theme = if args.light { svg::LIGHT } else { svg::DARK };
     let is_animation = args.end_step.is_some() && args.view != ExportView::Sequence;
     match args.format {
         ExportFormat::Svg if args.view == ExportView::Sequence => {
-            let scene = Scene::figure(&screen_scene(&app)?);
+            let scene = Scene::figure(&screen_scene(&app));
             let (cells, arrows) = SequenceFigure::new(&scene.history, first_diagram_step)?
                 .render_with_arrows(display);
             Ok(svg::render(&[cells], &arrows, &title, theme))
@@ -169,7 +215,7 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
             Ok(widgets::buffer_to_string(&render_view(&app, args, display, first_diagram_step)?)
                 + "\n")
         }
-        ExportFormat::Log => Ok(export_log(screen_scene(&app)?.history.run)?),
+        ExportFormat::Log => Ok(export_log(screen_scene(&app).history.run)?),
     }
 }
 
@@ -211,7 +257,7 @@ fn render_view(
     let may_grow = args.size.is_none() && args.end_step.is_none();
     let (max_columns, _) = MAX_SCREEN_SIZE;
     let size = args.size.unwrap_or(widgets::STANDARD_SCREEN_SIZE);
-    let screen = screen_scene(app)?;
+    let screen = screen_scene(app);
     let scene = Scene::figure(&screen);
     let render_cluster = |scene: &Scene<'_>| {
         if may_grow {
@@ -243,6 +289,6 @@ fn render_view(
     Ok(figure)
 }
 
-fn screen_scene(app: &App) -> Result<Scene<'_>, ExportError> {
-    app.scene().ok_or(ExportError::NoRun)
+fn screen_scene(app: &App) -> Scene<'_> {
+    app.scene().expect("the app was created with a session")
 }

@@ -10,7 +10,7 @@ use std::sync::mpsc;
 use std::time::{Duration, SystemTime};
 use std::{env, io, process, thread};
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use super::speaker_notes;
 use super::speaker_notes::NotesPublisher;
@@ -19,14 +19,16 @@ use crate::cli::flags::{ClusterArgs, DisplayFlags};
 use crate::cli::storage::Storage;
 use crate::cli::terminal;
 use crate::cli::{file_io, load, plain, storage};
-use crate::engine::syntax::{Lesson, Scenario, is_lesson_source};
+use crate::engine::syntax::{FileError, Lesson, Scenario, is_lesson_source};
 use crate::lesson::split_page_suffix;
 use crate::tui::app::{App, ContentLibrary, Effect, Session};
 
 /// Runs the app until the user quits. Without a `session`, it starts on the home screen.
+/// `load_errors` have been printed already, but the full screen would hide them.
 pub(crate) fn run_app(
     library: ContentLibrary,
     session: Option<Session>,
+    load_errors: &[FileError],
     flags: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
     let mut app = App::new(library, flags.launch_settings(new_window_id()));
@@ -39,6 +41,10 @@ pub(crate) fn run_app(
     if let Some(session) = session {
         let save_effects = app.open(session);
         runner.perform_saves_now(&mut app, save_effects);
+    }
+    if !load_errors.is_empty() && !flags.is_plain() {
+        let errors = load_errors.iter().map(ToString::to_string);
+        app.notify(chain(errors, app.notice().map(str::to_owned)).join("\n"));
     }
     runner.perform(&mut app, Effect::PollFiles);
     let run_effect = |app: &mut App, effect| runner.perform(app, effect);
@@ -223,28 +229,27 @@ pub(crate) struct SandboxArgs {
 }
 
 pub(crate) fn run_sandbox(args: &SandboxArgs, flags: &DisplayFlags) -> Result<ExitCode, CliError> {
-    let session = match &args.file {
-        Some(path) => load_sandbox_from_file(path)?,
-        None => Session::sandbox(args.cluster.cluster())?,
+    let (session, run_error) = match &args.file {
+        Some(path) => {
+            let text = file_io::read_text_of_kind(path, &[FileKind::Run])?;
+            Session::from_scenario_text(&file_io::display_path(path), &text)?
+        }
+        None => (Session::sandbox(args.cluster.cluster())?, None),
     };
-    run_app(load::load_library(), Some(session), flags)
-}
-
-/// Loads a run up to its first invalid action, which is reported on standard error.
-fn load_sandbox_from_file(path: &Path) -> Result<Session, CliError> {
-    let text = file_io::read_text_of_kind(path, &[FileKind::Run])?;
-    let (session, error) = Session::from_scenario_text(&file_io::display_path(path), &text)?;
-    if let Some(error) = error {
+    let (library, mut errors) = load::load_library();
+    // The run opens up to its first invalid action.
+    if let Some(error) = run_error {
         print_error(&error.to_string());
+        errors.insert(0, error);
     }
-    Ok(session)
+    run_app(library, Some(session), &errors, flags)
 }
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct LessonArgs {
     /// Lesson to open; add /5 to start at page 5. Omit it to list the lessons and your results
     #[arg(value_name = "ID|FILE")]
-    name: Option<String>,
+    pub(crate) name: Option<String>,
 }
 
 #[derive(clap::Args, Debug)]
@@ -253,8 +258,8 @@ pub(crate) struct SlidesArgs {
     #[arg(value_name = "SLIDE|FILE", default_value = "1")]
     start: String,
     /// Show speaker notes for the slides or the lesson in another window
-    #[arg(long)]
-    notes: bool,
+    #[arg(long, conflicts_with = "start")]
+    pub(crate) notes: bool,
 }
 
 pub(crate) fn run_lesson(args: &LessonArgs, flags: &DisplayFlags) -> Result<ExitCode, CliError> {
@@ -282,16 +287,16 @@ fn open_lesson(
     page: Option<usize>,
     flags: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
-    let mut library = load::load_library();
+    let (mut library, errors) = load::load_library();
     let lesson = load::find_or_load_lesson(&mut library, name)?;
     let mut session = Session::resume_lesson(&lesson, &library)?;
     load::go_to_page(&mut session, &lesson, page)?;
-    run_app(library, Some(session), flags)
+    run_app(library, Some(session), &errors, flags)
 }
 
 /// Lists the lessons, and then the student's result in each finished lesson that has exercises.
 fn list_lessons() -> Result<ExitCode, CliError> {
-    let library = load::load_library();
+    let (library, _) = load::load_library();
     let (mut list, mut results) = (String::new(), String::new());
     let id_width = library.menu_lessons().map(|lesson| lesson.id.len()).max().unwrap_or_default();
     let mut heading = None;

@@ -12,7 +12,7 @@ use super::picture::ClusterPicture;
 use super::queries::{last_step_if_reported, main_content};
 use super::status_lines::{interactive_status_lines, page_status_lines};
 use super::story::Story;
-use super::votes::{chosen_headline, vote_grid, vote_grid_of_most_relevant_slot};
+use super::votes::{chosen_headline, slot_with_votes, vote_grid};
 use super::{NarrationStyle, Scene, TextPlacement};
 use crate::engine::narration::pseudocode::{ExecutedLine, executed_handlers, upcoming_handler};
 use crate::engine::narration::{HideableConcept, SafetyStatus, ViewOptions};
@@ -92,12 +92,9 @@ impl<'a> Scene<'a> {
         let input = &SceneInput::new(scene.history.run, view);
         let history = RunHistory { spoiler: Some(Spoiler::Answer), ..RunHistory::new(input) };
         // Keep the slot that is on screen, because a task may be about a slot without votes.
-        let votes = match &scene.votes {
-            Some(grid_on_screen) => RunHistory::new(input).vote_grid(grid_on_screen.slot),
-            None => vote_grid_of_most_relevant_slot(input),
-        };
+        let slot = scene.votes.as_ref().map(|grid| grid.slot).or_else(|| slot_with_votes(input));
         Self {
-            votes: votes.filter(|_| scene.history.shows_vote_grids),
+            votes: slot.and_then(|slot| history.vote_grid(slot)),
             ..Self::new(input, history, Story::default())
         }
     }

@@ -28,8 +28,15 @@ pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
 
 /// Returns the grid of the most relevant slot, or `None` if that slot has no votes. There is no
 /// fallback, because another slot would not match the lesson's text.
-pub(super) fn vote_grid_of_most_relevant_slot(input: &SceneInput<'_>) -> Option<VoteGrid> {
+fn vote_grid_of_most_relevant_slot(input: &SceneInput<'_>) -> Option<VoteGrid> {
     nonempty_vote_grid(input, slots_by_relevance(input).next()?)
+}
+
+/// Returns the most relevant slot whose grid isn't empty, even if the view hides the voting.
+pub(super) fn slot_with_votes(input: &SceneInput<'_>) -> Option<Slot> {
+    let history = RunHistory::new(input);
+    slots_by_relevance(input)
+        .find(|&slot| history.vote_grid(slot).is_some_and(|grid| !grid.rows.is_empty()))
 }
 
 /// Returns the grid of `slot`, if it has a vote and the view shows voting.

@@ -406,3 +406,25 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
         run_from_scenario(&Scenario::parse(name, text).unwrap()).unwrap();
     }
 }
+
+#[test]
+fn file_that_loads_only_in_part_says_so_on_the_full_screen() {
+    let data = tempdir().unwrap();
+    let file = data.path().join("bad.ron");
+    fs::write(&file, r#"(format: 2, actions: ["elect L0", "crash A9"])"#).unwrap();
+    let terminal = Terminal::start(data.path(), &["sandbox", file.to_str().unwrap()]);
+    terminal.wait_for("Acceptor A0");
+    terminal.wait_for("A9");
+}
+
+#[test]
+fn exported_file_does_not_depend_on_the_terminal() {
+    let data = tempdir().unwrap();
+    let export = |name: &str, environment: &str| {
+        let file = data.path().join(name);
+        let line = format!("{environment} \"$0\" export roles/3 -o '{}'", file.display());
+        assert_eq!(Terminal::shell(data.path(), &line).wait_for_end(), 0);
+        fs::read_to_string(file).unwrap()
+    };
+    assert_eq!(export("a.svg", "LC_ALL=C NO_COLOR=1 TERM=linux"), export("b.svg", ""));
+}

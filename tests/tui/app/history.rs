@@ -19,6 +19,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 
+use crate::common::binary::with_stdin;
 use crate::common::screen::Tui;
 use crate::common::strategies::cases;
 use crate::tui::fixtures::{Opener, sandbox, slide};
@@ -383,5 +384,51 @@ proptest! {
             prop_assert_eq!(description != label, Some(run.current_node_id()) == current_end);
             prop_assert!(status.split(' ').contains(&&*run.step_number().to_string()));
         }
+    }
+}
+
+/// Passes `file`, in which `run` was saved, to every subcommand that reads a run.
+fn assert_subcommands_read(file: &str, run: &RunTree) {
+    let directory = tempfile::tempdir().unwrap();
+    let pipe = |input: &str, line: &str| {
+        with_stdin(directory.path(), &line.split(' ').collect_vec(), input.as_bytes())
+    };
+    let succeed = |input: &str, line: &str| {
+        let output = pipe(input, line);
+        assert_eq!((output.code, output.err.as_str()), (Some(0), ""), "{line}\n{file}");
+        output.out
+    };
+    succeed(file, "check -");
+    succeed(&succeed(file, "new-lesson - --from -"), "check -");
+    for view in ["cluster", "acceptors", "sequence", "screen"] {
+        succeed(file, &format!("export - --view {view}"));
+    }
+    let votes = pipe(file, "export - --view votes");
+    let has_votes = run.history().last_voted_slot().is_some();
+    assert!(votes.code == Some(0) || !has_votes && votes.err.contains("no acceptor has voted"));
+
+    let mut at_end = run.clone();
+    at_end.jump_to_end();
+    let seconds = at_end.clock().map_or(0, |clock| clock.now().as_secs()) + 1;
+    let simulated = pipe(file, &format!("simulate - --seconds {seconds} --loss 10"));
+    let refuses_timing = simulated.err.contains("has its timing already");
+    assert_eq!(refuses_timing, at_end.clock().is_some(), "{simulated:?}\n{file}");
+    let simulated = pipe(file, &format!("simulate - --seconds {seconds}"));
+    assert!(simulated.out.contains("Invariants"), "{simulated:?}\n{file}");
+}
+
+proptest! {
+    #![proptest_config(cases(40))]
+
+    #[test]
+    fn every_subcommand_reads_a_saved_run(open in opener(), inputs in inputs(), adds_clock: bool) {
+        let mut tui = after(open, &inputs);
+        if adds_clock && !is_timed(&tui) {
+            tui.press("t space space").enter(":", "deliver all").press("esc space");
+        }
+        let Some(session) = tui.app.session() else {
+            return Ok(());
+        };
+        assert_subcommands_read(&session.to_scenario().to_ron(), session.run());
     }
 }
