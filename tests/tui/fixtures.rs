@@ -187,7 +187,7 @@ pub(super) fn continue_at_random(mut tui: Tui, seed: u64, mut check: impl FnMut(
 ///
 /// Timed simulations take longer than all other frames together, so a debug build (`STRIDE > 1`)
 /// removes them from their pages. The test of `paxoscope check` still plays them.
-pub(super) fn lessons_to_page_through() -> impl Iterator<Item = Arc<Lesson>> {
+pub(crate) fn lessons_to_page_through() -> impl Iterator<Item = Arc<Lesson>> {
     built_in_lessons().iter().map(|lesson| {
         let mut lesson = Lesson::clone(lesson);
         if STRIDE > 1 {
@@ -336,6 +336,6 @@ impl std::fmt::Display for DrawnScreen {
 }
 
 /// Removes all whitespace from `text`.
-pub(super) fn without_whitespace(text: &str) -> String {
+pub(crate) fn without_whitespace(text: &str) -> String {
     text.split_whitespace().collect()
 }

@@ -5,6 +5,6 @@
 //! `assets/file-formats.txt` describes them.
 
 mod app;
-mod fixtures;
+pub(crate) mod fixtures;
 mod scene;
 mod widgets;

@@ -5,15 +5,20 @@
 use std::process::ExitCode;
 
 use html_escape::encode_text;
+use itertools::{Itertools, chain};
 
 use crate::cli::file_io::CliError;
 use crate::cli::{file_io, load};
+use crate::engine::narration::describe_upcoming_action;
 use crate::engine::protocol::{OnDuplicateRequest, ProtocolOptions};
-use crate::engine::syntax::{Paragraph, SpanStyle, parse_markdown};
+use crate::engine::sim::{Notation, Step};
+use crate::engine::syntax::{Paragraph, SpanStyle, parse_markdown, strip_markdown};
 use crate::engine::wording::format_count;
-use crate::lesson::{FrameKind, LessonFrame, pseudocode_with_lesson_links};
+use crate::lesson::{
+    FrameKind, LessonFrame, Task, pseudocode_with_lesson_links, split_page_suffix,
+};
 use crate::tui::app::Session;
-use crate::tui::scene::{Scene, SceneInput};
+use crate::tui::scene::Scene;
 use crate::tui::widgets;
 use crate::tui::widgets::DisplayOptions;
 
@@ -27,7 +32,7 @@ pub(crate) struct Args {
     /// Lesson id or file to print as HTML, with answers and speaker notes
     #[arg(value_name = "LESSON", required = true)]
     name: Option<String>,
-    /// Omit answers, solutions and notes (later pages may still reveal some)
+    /// Omit notes, solutions, and what follows a question on its page
     #[arg(long)]
     no_answers: bool,
     #[command(subcommand)]
@@ -64,6 +69,10 @@ fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
             format!("{name} is a run, not a lesson; open it with `paxoscope sandbox {file}`");
         return Err(CliError::Usage(message));
     };
+    if let (lesson, Some(page)) = split_page_suffix(name) {
+        let message = format!("a handout has all pages of `{lesson}`; leave out `/{page}`");
+        return Err(CliError::Usage(message));
+    }
     Ok(render_lesson_html(&mut session, &frames, audience))
 }
 
@@ -80,9 +89,9 @@ fn pseudocode_handout() -> String {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Audience {
-    /// Includes answers, speaker notes, and the number of key presses needed to reach each page.
+    /// Gets everything, including speaker notes and the number of key presses needed to reach each page.
     Lecturer,
-    /// Includes only each page's question or opening text.
+    /// Gets each page up to its first question or task.
     Student,
 }
 
@@ -159,24 +168,51 @@ fn page_body_html(
     let mut html = String::new();
     let (mut last_text, mut last_diagram) = ("", String::new());
     for (index, frame) in page_frames.iter().enumerate() {
-        if audience == Audience::Student && !is_in_student_handout(page_frames, index) {
-            continue;
-        }
+        session.seek(first_frame_index + index);
+        // The frame with an answer repeats the question, with which the previous text ends.
         if !last_text.ends_with(&frame.text) {
             html += &markdown_to_block_html(&frame.text);
             last_text = &frame.text;
         }
-        if needs_diagram(page_frames, index) {
-            session.seek(first_frame_index + index);
-            let diagram = diagram_text(session, frame);
-            if !diagram.trim().is_empty() && diagram != last_diagram {
-                html += &format!("<pre>\n{}</pre>\n", encode_text(&diagram));
-                last_diagram = diagram;
-            }
+        let diagram = diagram_text(&Scene::of(&session.scene_input()));
+        if !diagram.trim().is_empty() && diagram != last_diagram {
+            html += &preformatted_html(&diagram);
+            last_diagram = diagram;
         }
         html += &choice_list_html(frame);
+        if audience == Audience::Student && poses_question(frame) {
+            break;
+        }
+        if let (Some(task), Some(solved)) = (frame.task(), page_frames.get(index + 1)) {
+            html += &hints_and_solution_html(task, solved);
+        }
+    }
+    if page_frames[0].page_spec().lists_pseudocode {
+        let options = &session.run().world().context().options;
+        html += &preformatted_html(&pseudocode_with_lesson_titles(options, "", "  "));
     }
     html
+}
+
+fn preformatted_html(text: &str) -> String {
+    format!("<pre>\n{}</pre>\n", encode_text(text))
+}
+
+/// Returns `true` if `frame` poses a question or a task. A slide asks its question in the text, and
+/// may answer it in the next frame.
+fn poses_question(frame: &LessonFrame) -> bool {
+    frame.is_exercise() || strip_markdown(&frame.text).ends_with('?')
+}
+
+/// Returns the hints of `task`, and the steps that lead to `solved`, the frame after it.
+fn hints_and_solution_html(task: &Task, solved: &LessonFrame) -> String {
+    let hints = task.hints.iter().map(|hint| markdown_to_block_html(&format!("**Hint:** {hint}")));
+    let describe = |step: &Step| {
+        let text = describe_upcoming_action(&solved.view, &step.before.world, &step.action);
+        format!("<li>{}</li>\n", encode_text(&text))
+    };
+    let steps = task.steps_in_attempt(&solved.run).into_iter().map(describe).join("");
+    format!("{}<p><b>Solution:</b></p>\n<ol>\n{steps}</ol>\n", hints.format(""))
 }
 
 fn choice_list_html(frame: &LessonFrame) -> String {
@@ -197,38 +233,17 @@ fn choice_list_html(frame: &LessonFrame) -> String {
     format!("<ol>\n{items}</ol>\n")
 }
 
-/// Every frame gets a diagram, except on a page that is listed in the FAQ. There only the last
-/// frame gets one, and only if the cluster has taken a step by then.
-fn needs_diagram(page_frames: &[LessonFrame], index: usize) -> bool {
-    let frame = &page_frames[index];
-    !frame.page_spec().is_faq_entry()
-        || (index == page_frames.len() - 1 && frame.run.step_number() > 0)
-}
-
-/// Students get one frame per page: the question if there is one, otherwise the first frame with
-/// text, and otherwise the last frame.
-fn is_in_student_handout(page_frames: &[LessonFrame], index: usize) -> bool {
-    let is_question = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Question(_));
-    let question = page_frames.iter().position(is_question);
-    let first_with_text = page_frames.iter().position(|frame| !frame.text.is_empty());
-    index == question.or(first_with_text).unwrap_or(page_frames.len() - 1)
-}
-
-/// Draws the cluster and the grid of the acceptors' votes as text. For a page that lists the
-/// pseudocode, returns the pseudocode instead.
-fn diagram_text(session: &Session, frame: &LessonFrame) -> String {
-    if frame.page_spec().lists_pseudocode {
-        return pseudocode_with_lesson_titles(&frame.run.world().context().options, "", "  ");
-    }
-    let scene = Scene::of(&SceneInput::for_page(session.run(), frame));
-    let cluster =
-        widgets::render_cluster_to_fit(&scene, DisplayOptions::default(), MAX_DIAGRAM_COLUMNS);
-    let mut text = widgets::buffer_to_string(&cluster);
-    if let Some(votes) = widgets::render_vote_grid(&scene, DisplayOptions::default()) {
-        text.push('\n');
-        text.push_str(&widgets::buffer_to_string(&votes));
-    }
-    text
+/// Draws the cluster, the grid of the acceptors' votes and the narration of `scene` as text.
+fn diagram_text(scene: &Scene<'_>) -> String {
+    let display = DisplayOptions::default();
+    let cluster = widgets::render_cluster_to_fit(scene, display, MAX_DIAGRAM_COLUMNS);
+    let figures = chain([cluster], widgets::render_vote_grid(scene, display));
+    let narration = scene.narration.iter().filter(|line| scene.narration_style.shows(line));
+    let narration = narration.flat_map(|line| {
+        let text = line.text.replace(Notation::is_mark, "");
+        widgets::wrap_with_hanging_indent(&text, MAX_DIAGRAM_COLUMNS, "")
+    });
+    chain(figures.map(|figure| widgets::buffer_to_string(&figure)), narration).join("\n")
 }
 
 /// Returns the pseudocode, with the title of the relevant lesson next to each line.

@@ -126,3 +126,10 @@ pub enum NarrationStyle {
     /// Screen readers still get that step.
     WithoutLastStep,
 }
+
+impl NarrationStyle {
+    /// Returns `true` if `line` is drawn in this style.
+    pub fn shows(self, line: &StatusLine) -> bool {
+        self != Self::WithoutLastStep || line.topic != StatusLineTopic::Last
+    }
+}

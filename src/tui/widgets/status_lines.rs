@@ -56,9 +56,7 @@ impl Narration {
             0 => Vec::new(),
             _ => app.status_lines(Some(scene)),
         };
-        if scene.narration_style == NarrationStyle::WithoutLastStep {
-            lines.retain(|line| line.topic != StatusLineTopic::Last);
-        }
+        lines.retain(|line| scene.narration_style.shows(line));
         let lines: Vec<_> = lines.iter().map(wrap).collect();
         let heights = allocate_status_rows(&lines, usual_height, area.height);
         let is_cut_off = |(line, height): (&WrappedStatusLine, &u16)| {
