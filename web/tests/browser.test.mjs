@@ -131,7 +131,7 @@ test("a student clicks from the home screen to a copied result", async () => {
     const screen = await gridText(page)
     // In a task, asking for hints ([H]) eventually plays the solution. A question offers neither
     // [H] nor [Space], so it gets its first answer.
-    await click(page, ["[H]", "[Space]", "[1]"].find(key => screen.includes(key)))
+    await click(page, ["[H", "[Space", "[1]"].find(key => screen.includes(key)))
   })
   await page.reload()
   await page.click("#copy")
@@ -146,7 +146,7 @@ test("a student taps from the home screen to a copied result", async () => {
     const primary = await page.innerText("#toolbar .primary")
     if (/tap an answer/i.test(primary)) return page.tap("#text button")
     if (!/tap a message/i.test(primary)) return page.tap("#toolbar .primary")
-    await tap(page, "hint")
+    await tap(page, /hint|show a step/i)
   })
   await page.tap("#copy")
   await screenshot(page, "phone-result")

@@ -162,6 +162,13 @@ fn going_back_leads_to_an_answer_or_a_solution_only_if_it_has_been_shown() {
 }
 
 #[test]
+fn right_arrow_neither_answers_an_open_question_nor_gives_it_away() {
+    let mut tui = sample_page(QUESTION_PAGE);
+    assert!(tui.press("right down right right").frame().is_awaiting_answer());
+    assert!(!tui.saved_progress().has_work());
+}
+
+#[test]
 fn lesson_that_was_only_clicked_through_reopens_at_its_start() {
     for (keys, page) in [("page-down page-down > page-down end", 1), ("wrong end", LAST_PAGE)] {
         let mut tui = sample_page(QUESTION_PAGE);
@@ -176,11 +183,11 @@ fn lesson_is_done_only_once_nothing_is_skipped() {
     let status = |tui: &Tui| tui.app.workspace().library().lesson_status(&sample_lesson());
     let mut tui = sample_page(1);
     assert_eq!(status(tui.repeat(">", 5)), "page 6 of 6");
-    assert_eq!(status(tui.press(">")), "2 skipped");
+    assert_eq!(status(tui.press(">")), "2 unfinished");
     insta::assert_snapshot!(tui.text());
 
     play(&mut tui, "2 solve end");
-    assert_eq!(status(tui.shows("Sample: not done")), "1 skipped");
+    assert_eq!(status(tui.shows("Sample: not done")), "1 unfinished");
     play(&mut tui, "down space wrong end");
     assert_eq!(status(tui.shows("Sample: done")), "done");
 }

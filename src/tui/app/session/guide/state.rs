@@ -279,7 +279,7 @@ impl Guide {
             }
             Move::Step | Move::Confirm if takes_choice => self.confirm_choice(),
             // → turns the pages too, so one press too many must not give the answer away.
-            Move::Forward if self.is_answer_still_hidden() => self.confirm_choice(),
+            Move::Forward if self.would_spoil_question() => Err(InputError::NoAnswerSelected),
             Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => {
                 self.advance_to(self.next_frame_index())
             }
@@ -360,8 +360,10 @@ impl Guide {
         self.frame().shows_student_result() && self.choice_state != ChoiceState::Untouched
     }
 
-    fn is_answer_still_hidden(&self) -> bool {
+    /// Returns `true` if the next frame has an answer that the student has neither tried nor seen.
+    fn would_spoil_question(&self) -> bool {
         self.frame().is_awaiting_answer()
+            && !matches!(self.choice_state, ChoiceState::Picked(_))
             && self.work.frame_without_spoiler(self.frame_index + 1) == self.frame_index
     }
 
