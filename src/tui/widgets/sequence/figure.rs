@@ -22,7 +22,7 @@ use ratatui::text::{Line, Span};
 
 use super::in_panel::{
     StepMargin, caption_of_steps, is_involved_in_steps, lifeline_spacing_beside_captions,
-    message_line, shown_processes_and_all_leaders, step_number_span,
+    message_line, step_number_span,
 };
 use super::lifelines::{DiagramEntry, Lifelines, arrow_style, delivered_or_dropped_message};
 use crate::engine::narration::join_with_and;
@@ -86,7 +86,8 @@ impl<'a> SequenceFigure<'a> {
         if step_numbers.clone().count() + sending_steps.in_flight.len() > MAX_ROWS {
             return Err(DiagramTooLong);
         }
-        let mut processes = shown_processes_and_all_leaders(history);
+        // The figure has a row for every step, so it also needs the processes that a page hides.
+        let mut processes = history.world().cluster().processes().collect::<Vec<_>>();
         processes.retain(|process| {
             matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
                 || is_involved_in_steps(history, step_numbers.clone(), *process)

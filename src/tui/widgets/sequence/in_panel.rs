@@ -84,7 +84,7 @@ pub(super) fn lifeline_spacing_beside_captions(count: usize, width: usize) -> us
 }
 
 /// Includes even hidden leaders, because the arrow of each p1a and p2a needs a sender.
-pub(super) fn shown_processes_and_all_leaders(history: &RunHistory<'_>) -> Vec<ProcessId> {
+fn shown_processes_and_all_leaders(history: &RunHistory<'_>) -> Vec<ProcessId> {
     let is_shown = |process: &ProcessId| {
         history.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
     };
