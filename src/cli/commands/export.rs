@@ -73,7 +73,7 @@ enum ExportView {
     Cluster,
     /// The acceptors alone, without messages, as for an exam question
     Acceptors,
-    /// The acceptors' votes in the latest slot, without saying what is chosen
+    /// The acceptors' votes in the current slot, without saying what is chosen
     Votes,
     /// A sequence diagram of the steps so far
     Sequence,
@@ -101,12 +101,14 @@ enum ExportError {
          in `rsvg-convert --format png --output a.png a.svg`"
     )]
     NotAnSvgName,
-    #[error("only `--format svg` writes an image; choose a name that doesn't end in .svg")]
+    #[error("only `--format svg` writes an image; choose a name such as a.txt")]
     NotAnImage,
     #[error(transparent)]
     Log(#[from] UnsupportedReconfiguration),
     #[error("no acceptor has voted by this step")]
     NoVotes,
+    #[error("nothing that a log records has happened by this step")]
+    NoEvents,
     #[error("this page has no such picture; export its text with --view screen")]
     EmptyFigure,
     #[error("{0}; choose a part of the run, as in --step 100 --end-step 160")]
@@ -172,12 +174,12 @@ fn check_flags_apply(args: &Args, display: DisplayOptions) -> Result<(), ExportE
 
 /// Fails if the extension of the output file promises another format.
 fn check_name_fits_format(args: &Args) -> Result<(), ExportError> {
-    let has_svg_name =
-        args.output.extension().map(|extension| extension.eq_ignore_ascii_case("svg"));
-    match (args.format == ExportFormat::Svg, has_svg_name) {
-        (true, Some(false)) => Err(ExportError::NotAnSvgName),
-        (false, Some(true)) => Err(ExportError::NotAnImage),
-        _ => Ok(()),
+    let extension = args.output.extension().map(|text| text.to_string_lossy().to_lowercase());
+    match (args.format, extension.as_deref()) {
+        (ExportFormat::Svg, None | Some("svg")) => Ok(()),
+        (ExportFormat::Svg, Some(_)) => Err(ExportError::NotAnSvgName),
+        (_, Some("svg" | "png" | "jpg" | "pdf")) => Err(ExportError::NotAnImage),
+        (ExportFormat::Text | ExportFormat::Log, _) => Ok(()),
     }
 }
 
@@ -215,7 +217,11 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
             Ok(widgets::buffer_to_string(&render_view(&app, args, display, first_diagram_step)?)
                 + "\n")
         }
-        ExportFormat::Log => Ok(export_log(screen_scene(&app).history.run)?),
+        ExportFormat::Log => {
+            let log = export_log(screen_scene(&app).history.run)?;
+            // The first line describes the cluster, and `check-log` refuses a log with no more.
+            if log.lines().count() == 1 { Err(ExportError::NoEvents) } else { Ok(log) }
+        }
     }
 }
 

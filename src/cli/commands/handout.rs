@@ -99,11 +99,12 @@ pub(super) enum Audience {
 const MAX_DIAGRAM_COLUMNS: u16 = 80;
 
 const STYLE: &str = "\
-body { max-width: 42em; margin: 2em auto; padding: 0 1em; font: 11pt/1.4 sans-serif }
+body { max-width: 46em; margin: 2em auto; padding: 0 1em; font: 11pt/1.4 sans-serif }
 h2 { margin-top: 2em; break-after: avoid } h2 small { font-weight: normal }
 pre { font: 9pt/1.16 'DejaVu Sans Mono', Menlo, Consolas, monospace; break-inside: avoid; overflow-x: auto }
 blockquote { margin: 0; padding-left: 1em; border-left: 3px solid #888 }
-li { margin: .2em 0 }";
+li { margin: .2em 0 }
+section { break-inside: avoid }";
 
 /// Returns the whole lesson as an HTML document. `frames` are those of `session`.
 fn render_lesson_html(session: &mut Session, frames: &[LessonFrame], audience: Audience) -> String {
@@ -169,10 +170,17 @@ fn page_body_html(
     let (mut last_text, mut last_diagram) = ("", String::new());
     for (index, frame) in page_frames.iter().enumerate() {
         session.seek(first_frame_index + index);
+        // A section is printed on one sheet, so that a question stays with its diagram.
+        html += "<section>\n";
         // The frame with an answer repeats the question, with which the previous text ends.
         if !last_text.ends_with(&frame.text) {
             html += &markdown_to_block_html(&frame.text);
             last_text = &frame.text;
+        }
+        if let Some((_, limit)) =
+            frame.task().and_then(|task| task.deliveries_left_and_limit(&frame.run))
+        {
+            html += &format!("<p>Deliveries allowed: {limit}</p>\n");
         }
         let diagram = diagram_text(&Scene::of(&session.scene_input()));
         if !diagram.trim().is_empty() && diagram != last_diagram {
@@ -180,6 +188,7 @@ fn page_body_html(
             last_diagram = diagram;
         }
         html += &choice_list_html(frame);
+        html += "</section>\n";
         if audience == Audience::Student && poses_question(frame) {
             break;
         }
@@ -189,6 +198,7 @@ fn page_body_html(
     }
     if page_frames[0].page_spec().lists_pseudocode {
         let options = &session.run().world().context().options;
+        html += "<p>The pseudocode, with the lesson that explains each line:</p>\n";
         html += &preformatted_html(&pseudocode_with_lesson_titles(options, "", "  "));
     }
     html
@@ -239,11 +249,11 @@ fn diagram_text(scene: &Scene<'_>) -> String {
     let cluster = widgets::render_cluster_to_fit(scene, display, MAX_DIAGRAM_COLUMNS);
     let figures = chain([cluster], widgets::render_vote_grid(scene, display));
     let narration = scene.narration.iter().filter(|line| scene.narration_style.shows(line));
-    let narration = narration.flat_map(|line| {
+    let narration = narration.map(|line| {
         let text = line.text.replace(Notation::is_mark, "");
-        widgets::wrap_with_hanging_indent(&text, MAX_DIAGRAM_COLUMNS, "")
+        widgets::wrap_with_hanging_indent(&text, MAX_DIAGRAM_COLUMNS, "").join("\n")
     });
-    chain(figures.map(|figure| widgets::buffer_to_string(&figure)), narration).join("\n")
+    chain(figures.map(|figure| widgets::buffer_to_string(&figure)), narration).join("\n\n")
 }
 
 /// Returns the pseudocode, with the title of the relevant lesson next to each line.

@@ -19,16 +19,16 @@ use crate::cli::flags::{ClusterArgs, DisplayFlags};
 use crate::cli::storage::Storage;
 use crate::cli::terminal;
 use crate::cli::{file_io, load, plain, storage};
-use crate::engine::syntax::{FileError, Lesson, Scenario, is_lesson_source};
+use crate::engine::syntax::{Lesson, Scenario, is_lesson_source};
 use crate::lesson::split_page_suffix;
 use crate::tui::app::{App, ContentLibrary, Effect, Session};
 
 /// Runs the app until the user quits. Without a `session`, it starts on the home screen.
-/// `load_errors` have been printed already, but the full screen would hide them.
+/// `load_error` is about a file. It has been printed already, but the full screen would hide it.
 pub(crate) fn run_app(
     library: ContentLibrary,
     session: Option<Session>,
-    load_errors: &[FileError],
+    load_error: Option<String>,
     flags: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
     let mut app = App::new(library, flags.launch_settings(new_window_id()));
@@ -42,9 +42,9 @@ pub(crate) fn run_app(
         let save_effects = app.open(session);
         runner.perform_saves_now(&mut app, save_effects);
     }
-    if !load_errors.is_empty() && !flags.is_plain() {
-        let errors = load_errors.iter().map(ToString::to_string);
-        app.notify(chain(errors, app.notice().map(str::to_owned)).join("\n"));
+    if let Some(error) = load_error.filter(|_| !flags.is_plain()) {
+        let notice = chain([error.as_str()], app.notice()).join("\n");
+        app.notify(notice);
     }
     runner.perform(&mut app, Effect::PollFiles);
     let run_effect = |app: &mut App, effect| runner.perform(app, effect);
@@ -236,13 +236,13 @@ pub(crate) fn run_sandbox(args: &SandboxArgs, flags: &DisplayFlags) -> Result<Ex
         }
         None => (Session::sandbox(args.cluster.cluster())?, None),
     };
-    let (library, mut errors) = load::load_library();
+    let (library, library_error) = load::load_library();
     // The run opens up to its first invalid action.
-    if let Some(error) = run_error {
-        print_error(&error.to_string());
-        errors.insert(0, error);
+    let run_error = run_error.map(|error| error.to_string());
+    if let Some(error) = &run_error {
+        print_error(error);
     }
-    run_app(library, Some(session), &errors, flags)
+    run_app(library, Some(session), run_error.or(library_error), flags)
 }
 
 #[derive(clap::Args, Debug)]
@@ -287,11 +287,11 @@ fn open_lesson(
     page: Option<usize>,
     flags: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
-    let (mut library, errors) = load::load_library();
+    let (mut library, load_error) = load::load_library();
     let lesson = load::find_or_load_lesson(&mut library, name)?;
     let mut session = Session::resume_lesson(&lesson, &library)?;
     load::go_to_page(&mut session, &lesson, page)?;
-    run_app(library, Some(session), &errors, flags)
+    run_app(library, Some(session), load_error, flags)
 }
 
 /// Lists the lessons, and then the student's result in each finished lesson that has exercises.

@@ -31,7 +31,8 @@ const DEFAULT_RUN_DURATION: Duration = Duration::from_secs(30);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// A saved run, or a scenario with a timetable; see `paxoscope formats`
+    /// A saved run, or a scenario with a timetable; see `paxoscope formats`. Unless the run is
+    /// timed already, the flags give its initial settings
     #[arg(value_name = "FILE", conflicts_with = "ClusterArgs")]
     file: Option<PathBuf>,
     #[command(flatten)]
@@ -129,7 +130,8 @@ impl Args {
             return Clock::new(settings, run.world()).map_err(|error| error.to_string());
         };
         if self.timing.is_some() {
-            let message = "this run has its timing already; leave out flags such as `--loss`";
+            let message =
+                "this run has its timing already; leave out the seed and the timing flags";
             return Err(message.to_owned());
         }
         if self.seconds.is_some_and(|seconds| seconds < clock.now()) {
@@ -155,6 +157,11 @@ impl Args {
             scenario.options.duplicate_request = OnDuplicateRequest::Answer;
         }
         if let Some(window) = self.window {
+            if !scenario.actions.is_empty() {
+                let message =
+                    "`--window` can't change the steps that this run has taken; leave it out";
+                return Err(CliError::Usage(message.to_owned()));
+            }
             scenario.options.window = window;
         }
         Ok((scenario, file))
