@@ -38,7 +38,8 @@ pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> Strin
     items.into_iter().map(|item| item.to_string()).join(", ")
 }
 
-/// Shortens `text` to at most `width` columns, ending it with `…` if anything is left out.
+/// Shortens `text` to at most `width` columns, ending it with `…` if anything is left out. That `…`
+/// remains even if `width` is 0.
 pub fn truncate(text: &str, width: impl Into<usize>) -> String {
     let width = width.into();
     if text.width() <= width {

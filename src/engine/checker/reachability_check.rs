@@ -34,8 +34,8 @@ pub enum Verdict {
     No(Option<Reason>),
     /// No run reaches the goal as long as all these outages last.
     NoDuringOutages(Vec<Outage>),
-    /// The search found a run, but only by giving this leader a proposal directly. No replica could
-    /// have sent it, so the run proves nothing.
+    /// The search found a run, but only by giving this leader a proposal directly. No replica sends
+    /// it in that run, so the run proves nothing.
     InconclusiveWithoutReplica(LeaderId),
     /// The search saw this many states, but not all.
     Inconclusive(usize),
@@ -284,7 +284,7 @@ impl NextProposal {
     /// Returns what may be proposed once a run from `start` has reached `goal`.
     ///
     /// Returns `None` unless the goal gives the highest pvalues of at least a phase 1 quorum, all
-    /// those acceptors can reply, and the protocol is correct.
+    /// those acceptors can reply, and the run is plain Paxos.
     pub fn after(start: &State, goal: &Goal) -> Option<Self> {
         let (Goal::HighestPValues(wanted), world) = (goal, &start.world) else {
             return None;

@@ -1,5 +1,5 @@
-//! The building blocks of the pseudocode. A *listing* is the code of one role or timer. A *trace*
-//! records which lines a step ran, and with which values.
+//! The building blocks of the pseudocode. A *listing* is a piece of code, such as a role's. A
+//! *trace* lists the lines that a step ran, some with an annotation.
 
 use std::cmp::Ordering;
 use std::{fmt, ptr};
@@ -130,7 +130,7 @@ impl<'a> PseudocodeTrace<'a> {
         ballot
     }
 
-    /// Annotates each line on which this trace differs from `correct`, the trace of the same step
+    /// Annotates lines on which this trace differs from `correct`, the trace of the same step
     /// without bugs. This exposes a bug that only skips a line or changes a value.
     pub(super) fn annotate_differences_from(&mut self, correct: &PseudocodeTrace<'_>) {
         let mut notes = Vec::new();

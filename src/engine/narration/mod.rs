@@ -6,9 +6,9 @@
 //! - A *note* adds background, such as the messages that a machine missed while it was down.
 //! - *Wordings* are versions of one text, longest first. The screen uses the first that fits.
 //!
-//! Everything here is a pure function of a [`State`](crate::engine::sim::State) or a
-//! [`Step`](crate::engine::sim::Step) and the [`ViewOptions`]; nothing is drawn. All text uses the
-//! notation of the lecture slides.
+//! The functions here are pure, and draw nothing. Most take a [`State`](crate::engine::sim::State)
+//! or a [`Step`](crate::engine::sim::Step), and the [`ViewOptions`]. All text uses the notation of
+//! the lecture slides.
 
 mod actions;
 mod box_contents;

@@ -149,7 +149,8 @@ impl ViewOptions {
         join_with_and(commands.map(|command| self.command_name(command)))
     }
 
-    /// Returns `A0, A1 and A3`, or `5 acceptors` if there are too many to list.
+    /// Returns `A0, A1 and A3`, without the acceptors that the view hides. Returns a count, such as
+    /// `5 acceptors`, if that leaves none or too many to list.
     pub(super) fn acceptor_list<P: Into<ProcessId>>(
         &self,
         acceptors: impl IntoIterator<Item = P>,

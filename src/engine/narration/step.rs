@@ -16,8 +16,8 @@ use crate::engine::wording::truncate;
 /// Returns what happens in `step`, most important fact first.
 ///
 /// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). The
-/// first time that an injected bug changes a step, the text is longer: it also says what correct
-/// Paxos would have done, unless `view` hides that.
+/// first time that an injected bug changes a step, the text may be longer: it also says what
+/// correct Paxos would have done, unless that reads the same or `view` hides it.
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
     let narration = describe_step(view, step).text;
     if !view.shows_concept(HideableConcept::RuleChanges)

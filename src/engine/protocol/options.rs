@@ -3,8 +3,8 @@
 //!
 //! The doc comments inside `options!` and `choices!` are also the help that users see, for example
 //! in `paxoscope formats`. An enum or `bool` option automatically appears in the options menu
-//! and the `option` action. To let a numeric or set-valued option change during a run, add a
-//! variant to [`OptionChange`](crate::engine::sim::OptionChange).
+//! and the `option` action, unless it `is_fixed_during_run`. To let a numeric or set-valued option
+//! change during a run, add a variant to [`OptionChange`](crate::engine::sim::OptionChange).
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -61,7 +61,7 @@ pub struct RunCosts {
     /// The cost of each ballot's election.
     pub elections: OrdMap<Ballot, MessageCost>,
     process_clocks: OrdMap<ProcessId, u32>,
-    /// The earliest time at which each message in flight can arrive.
+    /// For each message in flight, the time at which its latest copy can arrive.
     arrival_times: OrdMap<Arc<Envelope>, u32>,
     latest_time: u32,
 }

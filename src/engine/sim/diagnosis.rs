@@ -56,8 +56,8 @@ pub enum WaitCause {
     /// is cut in at least one direction.
     Unreachable(Vec<ProcessId>),
     /// This leader's commander has exited without a decision, although the leader is still active.
-    /// This happens only with a bug, or if the option `lower_p2b` makes a commander exit on a `p2b`
-    /// with a lower ballot than its own.
+    /// This can happen with a bug, with `local: stepped`, or if the option `lower_p2b` makes a
+    /// commander exit on a `p2b` with a lower ballot than its own.
     CommanderExited(LeaderId),
     /// This replica has performed the command, and won't respond again (the paper's Figure 1).
     AlreadyResponded(ProcessId),
@@ -71,7 +71,7 @@ enum EndedBy {
     /// A client retries last, because the replica of the paper's Figure 1 uses up a slot for each
     /// retry.
     ClientRetry,
-    /// No timer helps. The user has to step in, for example by restarting a machine.
+    /// The user probably has to step in, for example by restarting a machine.
     Intervention,
 }
 
@@ -124,8 +124,8 @@ impl WaitForReply {
         quickest_of(client_waits.chain(root_waits_of_leaders_and_replicas(world)))
     }
 
-    /// Returns `true` if no retransmission or timeout will end this wait, so the user has to step
-    /// in, for example to heal a link that is cut in one or both directions.
+    /// Returns `true` if the user probably has to step in to end this wait, for example to heal a
+    /// link that is cut in one or both directions.
     pub const fn needs_intervention(&self) -> bool {
         matches!(self.ended_by(), EndedBy::Intervention)
     }

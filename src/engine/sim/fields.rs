@@ -198,8 +198,7 @@ impl ProcessField {
             .is_some_and(|field| world.context().options.survives_crash(field))
     }
 
-    /// Returns the part of stable storage that can hold this field of `process`, or `None` if a
-    /// crash always loses the field.
+    /// Returns the part of stable storage that can hold this field of `process`, if there is one.
     pub const fn stable_field(self, process: ProcessId) -> Option<StableField> {
         use ProcessId::{Acceptor, Leader, Replica};
         Some(match (process, self) {

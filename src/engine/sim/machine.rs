@@ -39,8 +39,8 @@ impl Machine {
         machines.into_iter()
     }
 
-    /// Returns the processes on this machine, in the order in which they restart. The leader is
-    /// last because it may start an election at once.
+    /// Returns the processes on this machine. The leader is last, which is where a restart looks
+    /// for it.
     pub fn processes(self) -> impl Iterator<Item = ProcessId> {
         let all = match self {
             Self::Process(process) => [Some(process), None, None],

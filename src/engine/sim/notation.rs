@@ -14,8 +14,8 @@ use crate::engine::wording::format_count;
 /// How much of a message is written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Detail {
-    /// As in the *action language*, which users type and files contain. It is ASCII and never
-    /// abbreviated: `p2a(0.1, 1, A)`, or `p1b(0.1, [(0.0, 1, A)], to 0.0)` for a rejection.
+    /// As in the *action language*, which users type and files contain. It is ASCII:
+    /// `p2a(0.1, 1, A)`, or `p1b(0.1, [(0.0, 1, A)], to 0.0)` for a rejection.
     Exact,
     /// As in the lecture slides: `p2a(⟨0.1, 1, A⟩)`, `p1b(0.1, [⟨0.0, 1, A⟩])`,
     /// `p1b(0.1, 3 pvalues)`.

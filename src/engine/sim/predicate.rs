@@ -93,7 +93,7 @@ predicates! {
         let mut answered = world.clients().iter().flat_map(|client| client.state.responses.keys());
         answered.any(|answered| command.matches(&answered.name()))
     }
-    /// The acceptor has accepted the command for the slot in the ballot.
+    /// The acceptor's `accepted` now holds the command for the slot in the ballot.
     Accepted(acceptor: Pattern<AcceptorId>, ballot: Pattern<Ballot>, slot: Pattern<Slot>, command: Pattern<CommandName>) {
         let acceptors = acceptor.matching(world.cluster().acceptors());
         let mut votes = acceptors.flat_map(|id| &world.acceptor_state(id).accepted);

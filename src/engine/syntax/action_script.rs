@@ -25,7 +25,7 @@ const MAX_DELIVER_ALL_STEPS: usize = 2000;
 /// # Errors
 ///
 /// Returns an [`ActionError`] if `text` has no statement, or if any statement is malformed or not
-/// enabled when its turn comes. A caller therefore applies either all of the input or none of it.
+/// enabled when its turn comes.
 pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionError> {
     let mut statements: Vec<&str> = text.split([';', '\n', '\r']).map(str::trim).collect();
     statements.retain(|statement| !statement.is_empty());

@@ -217,7 +217,8 @@ impl Lesson {
         Ok(())
     }
 
-    /// Checks that every entry of a `shows` list exists in one of the lesson's clusters.
+    /// Checks that the entries in the `shows` lists of the lesson and its pages exist in one of the
+    /// lesson's clusters. The lists of stages are not checked.
     fn check_shows_lists(&self) -> Result<(), FieldError> {
         let mut existing: BTreeSet<ViewItem> = ViewItem::all_in_cluster(self.cluster).collect();
         let mut lists = vec![(FieldPath::ROOT, &self.shows)];

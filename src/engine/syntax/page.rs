@@ -73,7 +73,8 @@ pub struct Page {
     /// The titles of the entries that the FAQ lists first if it is opened from this page.
     #[serde(default)]
     pub related_questions: Vec<LessonText>,
-    /// The lines of pseudocode that this page explains. On screen, each line links to this page.
+    /// The lines of pseudocode that this page explains. In a built-in lesson, each line links to
+    /// this page.
     #[serde(rename = "explains", default)]
     pub explained_code_lines: Vec<CodeLineName>,
 }

@@ -276,8 +276,8 @@ fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
     lines.iter().enumerate().map(parse_line).collect()
 }
 
-/// Checks that a run can start from `setup`. An error names the field of the file that is to blame:
-/// `names`, `options` or `cluster`.
+/// Checks that a run can start from `setup`. An error points to the field `names`, `options` or
+/// `cluster`.
 ///
 /// The options are blamed for an error only if the setup is valid with the default options.
 pub(super) fn check_cluster_setup(setup: &Setup) -> Result<(), FieldError> {

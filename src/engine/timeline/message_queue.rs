@@ -105,9 +105,6 @@ impl MessageQueue {
     /// Returns the oldest deliverable message of the most urgent [`LinkPriority`]. Messages to or
     /// from a slowed-down node come after the others, and messages from a node that has crashed
     /// come last.
-    ///
-    /// The priority depends only on the sender and the receiver, so messages from one process to
-    /// another never overtake each other.
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
         let deliverable =
             self.messages.values().map(Arc::as_ref).filter(|envelope| !world.is_held(envelope));

@@ -199,14 +199,14 @@ const CONTINUATION_PREFIX: &str = "and ";
 impl RunTree {
     /// Parses `line` as one or more actions and applies them.
     ///
-    /// A line that begins with `and ` joins the undo group of the previous step. A [`TimedLine`],
-    /// such as `at 93ms: crash L0`, happens at its time. Any other line happens now, without
-    /// turning timed mode on or off.
+    /// If the line begins with `and `, its last action joins the undo group of the step before it.
+    /// A [`TimedLine`], such as `at 93ms: crash L0`, happens at its time. Any other line happens
+    /// now, without turning timed mode on or off.
     ///
     /// # Errors
     ///
-    /// Returns an [`ActionError`] if the line doesn't parse or the action is not enabled. The
-    /// tree is then unchanged.
+    /// Returns an [`ActionError`] if the line doesn't parse or the action is not enabled. The tree
+    /// is then unchanged, unless the run filled up partway through the line.
     pub fn apply_line(&mut self, line: &str) -> Result<(), ActionError> {
         let continuation = line.strip_prefix(CONTINUATION_PREFIX);
         let text = continuation.unwrap_or(line);

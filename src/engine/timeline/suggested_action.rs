@@ -23,8 +23,7 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 
 /// Returns the next step of the default schedule. Steps that were undone have no effect on it.
 ///
-/// Messages are delivered in the following order of classes. Within a class the oldest goes first,
-/// so no message overtakes another on its link.
+/// Messages are delivered in the following order of classes. Within a class the oldest goes first.
 ///
 /// 1. Messages between the acceptors and a leader in phase 1, replies before requests.
 /// 2. Other messages to leaders, replicas and clients.
@@ -59,7 +58,7 @@ pub fn suggested_action(run: &RunTree, submission_mode: CommandSubmissionMode) -
 }
 
 /// Returns a copy of `run` that has followed the schedule to its end, without new commands. Returns
-/// `None` if that takes too many steps.
+/// `None` if that takes too many steps, or if the run fills up.
 pub fn run_until_idle(run: &RunTree) -> Option<RunTree> {
     let mut run = run.clone();
     for _ in 0..MAX_STEPS_UNTIL_IDLE {

@@ -9,7 +9,7 @@ use crate::engine::protocol::{Bug, ProtocolOptions};
 /// Something that the search tries only if a bug needs it, because it adds many states to explore.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum OptionalSearchFeature {
-    /// One reply is delivered twice.
+    /// One `p2b` is delivered twice.
     DuplicateReply,
     /// Two slots are searched together.
     SecondSlot,

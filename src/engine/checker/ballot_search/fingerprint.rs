@@ -3,7 +3,7 @@
 //! an earlier one.
 //!
 //! In a sorted run, the ballots take turns in increasing order, and a ballot is live as long as its
-//! messages may still be delivered. A fingerprint leaves out whatever no later step can read:
+//! messages may still be delivered. A fingerprint leaves out:
 //!
 //! - **The turns that are over**: their messages, scouts and commanders, and who voted in them.
 //!   What remains of them is the acceptors' pvalues, and which commands were chosen and decided.

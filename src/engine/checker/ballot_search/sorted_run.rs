@@ -432,7 +432,8 @@ impl SortedRun {
         };
         let is_too_late_to_change = |ballot: Option<Ballot>| match ballot {
             Some(ballot) => !self.is_ballot_live(ballot),
-            // The goal wants no vote here, and only a bug can take a vote away.
+            // The goal wants no vote here, and an exhaustive pass takes no vote away: it has no
+            // bug, and doesn't deliver `collect`.
             None => self.pass().mode == ProposalMode::Exhaustive,
         };
         !wanted.holds_for_ballots(self.world(), is_too_late_to_change)

@@ -20,7 +20,7 @@ use crate::engine::protocol::{
 pub struct Leader {
     /// The ballot of the latest election. Initially `(0, id)`.
     pub ballot_num: Ballot,
-    /// Whether `ballot_num` has been adopted and, as far as the leader knows, not preempted.
+    /// Set when `ballot_num` is adopted, and cleared by a preemption or a new election.
     pub active: bool,
     /// The command proposed for each slot.
     pub proposals: SharedMap<Slot, CommandId>,
@@ -380,8 +380,7 @@ impl Leader {
         self.active || (self.is_scouting() && self.preempted_by.is_none())
     }
 
-    /// Returns `true` if the leader has not begun an election since it started or restarted, and so
-    /// is not active, scouting or preempted.
+    /// Returns `true` if the leader is not active, scouting or preempted.
     pub fn is_idle(&self) -> bool {
         !self.is_active_or_campaigning() && self.preempted_by.is_none()
     }

@@ -39,7 +39,7 @@ pub enum Progress {
     Duel(usize, Slot),
     /// Whether the command is decided depends on a race.
     AtRisk(NewCommandBlocker),
-    /// The command won't be decided without a [`Repair`].
+    /// The command won't be decided as things stand. A [`Repair`] may help.
     Stuck(NewCommandBlocker),
 }
 
@@ -95,7 +95,8 @@ pub enum Repair {
 }
 
 impl Repair {
-    /// Tries the repairs on copies of `state`. Returns `None` if none is needed, or none helps.
+    /// Tries the repairs on copies of `state`. Returns `None` if nothing blocks a new command, if
+    /// the blocker is a matter of luck, or if no repair helps.
     pub fn find(state: &State, clock: Option<&Clock>) -> Option<Self> {
         if is_unblocked_after(state, clock, &[]) {
             return None;

@@ -40,8 +40,8 @@ pub struct Clock {
 }
 
 impl Clock {
-    /// Starts a clock at time zero. The messages in flight in `world` count as just sent. If there
-    /// has been no election yet, every leader starts one.
+    /// Starts a clock at time zero. The messages in flight in `world` count as just sent. If all
+    /// leaders are up and there has been no election yet, each starts one.
     ///
     /// # Errors
     ///

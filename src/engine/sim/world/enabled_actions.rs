@@ -17,7 +17,7 @@ impl World {
     /// Leaves out the actions with open-ended arguments: partitions, option changes, elections with
     /// a given ballot, proposals that bypass the replicas, and client requests other than
     /// [`Self::next_workload_request`]. Also leaves out `Wipe` (erasing an acceptor's disk), which
-    /// Paxos does not tolerate, and `Slow` and `Wait`, which only affect timing.
+    /// Paxos does not tolerate; `Slow` and `Wait`, which only affect timing; and `ResendP1a`.
     pub fn enabled_actions_of_kind(&self, kind: ActionKind) -> Vec<Action> {
         let cluster = self.cluster();
         let in_flight = || self.network.messages_with_copy_counts().map(|(envelope, _)| envelope);
