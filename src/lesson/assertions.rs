@@ -111,7 +111,7 @@ pub(super) fn measurement_named_in(
 }
 
 fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {
-    // Parsing a delivery succeeds exactly if it identifies a message in flight.
+    // Parsing a delivery fails if no message in flight matches, and also if several do.
     match parse_action(&format!("deliver {message}"), world) {
         Ok(_) => Ok(()),
         Err(cause) => Err(AssertionError::NotInFlight { message: message.to_owned(), cause }),

@@ -29,7 +29,8 @@ pub struct Task {
     pub hints: Vec<String>,
     spec: Box<TaskSpec>,
     start: NodeId,
-    /// Kinds of messages that the page hides, and that the student therefore can't deliver.
+    /// Kinds of messages that the page hides, and that the search for a solution therefore doesn't
+    /// deliver.
     hidden_messages: BTreeSet<MessageKind>,
 }
 

@@ -51,7 +51,7 @@ pub enum Effect {
     ///
     /// [`App::warn_before_quitting`]: crate::tui::app::App::warn_before_quitting
     RequestQuit,
-    /// Redraw the screen even though there was no input.
+    /// Redraw the screen even though there was no input. The front end creates this, not the app.
     Redraw,
     /// Redraw every cell, not only those that changed.
     RepaintAll,

@@ -153,8 +153,8 @@ impl Home {
         Ok(command)
     }
 
-    /// Selects the item that reopens the lesson or run being closed, so that Space undoes an
-    /// accidental `q`.
+    /// Selects the item that usually reopens the lesson or run being closed, so that Space can undo
+    /// an accidental `q`.
     pub(super) fn select_item_to_reopen_session(&mut self, is_lesson: bool) {
         if self.selected_item != HomeItem::SavedRuns {
             *self = Self::new(if is_lesson { HomeItem::Continue } else { HomeItem::Sandbox });

@@ -37,7 +37,7 @@ use crate::engine::sim::Action;
 use crate::engine::syntax::{FileError, Lesson, is_lesson_source};
 use crate::tui::scene::{Scene, SceneInput, StatusLine, StatusLineTopic};
 
-/// Settings from the command line.
+/// Settings that the front end provides at launch.
 #[derive(Clone, Debug, Default)]
 pub struct LaunchSettings {
     /// Turns the step animation off.
@@ -54,7 +54,7 @@ pub struct LaunchSettings {
 
 /// The whole state of the user interface. The default shows the home screen.
 ///
-/// Every input passes through `handle_input`, which clears the previous input's notice and
+/// Most input passes through `handle_input`, which clears the previous input's notice and
 /// animation, and saves what has changed.
 #[derive(Default)]
 pub struct App {

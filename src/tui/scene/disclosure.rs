@@ -32,7 +32,7 @@ pub enum Spoiler {
 /// Whether a screen mentions what its [`ViewOptions`] hide.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum DetailLevel {
-    /// Every step and every violated invariant is reported.
+    /// Every violated invariant is reported.
     Full,
     /// Steps about hidden messages are not reported, nor are invariants other than agreement.
     Simplified,
@@ -51,8 +51,7 @@ impl DetailLevel {
 impl Disclosure {
     pub(super) fn of(input: &SceneInput<'_>) -> Self {
         let detail = match input.screen {
-            // The user has switched from a lesson's page to free play and picks the steps, so every
-            // step is narrated, even if the lesson's page hides the step's message.
+            // The user has switched from a lesson's page to free play and picks the steps.
             ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => DetailLevel::Full,
             _ => DetailLevel::of(input.view),
         };

@@ -130,7 +130,7 @@ pub struct SourcePage<'a> {
     pub frame: &'a LessonFrame,
     /// Whether the screen is still laid out like that frame, and not like the sandbox.
     pub keeps_page_layout: bool,
-    /// Whether the user has taken no step since leaving the lesson.
+    /// Whether the user has taken no step, other than the change that opened the experiment.
     pub is_at_start: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Draws the help pages. Each fits on the smallest screen, 80x22.
+//! Draws the help pages.
 //!
 //! ```text
 //! Help   Keys  Legend  Glossary  Actions

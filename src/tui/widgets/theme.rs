@@ -23,7 +23,7 @@ const RED: Color = Color::Indexed(197);
 const GREEN: Color = Color::Indexed(28);
 const BLACK: Color = Color::Indexed(16);
 const WHITE: Color = Color::Indexed(231);
-/// Background color reserved for safety violations.
+/// Background color of safety violations, wrong answers and mistakes.
 const VIOLATION_BACKGROUND: Color = Color::Indexed(160);
 const STUCK_BACKGROUND: Color = Color::Indexed(125);
 const WARNING_BACKGROUND: Color = Color::Indexed(226);

@@ -41,7 +41,7 @@ pub enum AppCommand {
     Deliver(Envelope),
     /// Open a copy of the lesson's run in which each message shows the digit key that delivers it.
     ShowDigits,
-    /// Restore all links.
+    /// Restore all links, and make slow nodes fast again.
     Heal,
     /// Apply the settings of the options menu.
     ApplyOptions(Box<OptionsMenuValues>),
@@ -143,7 +143,8 @@ pub enum Move {
     NextMilestone,
     /// Go to the previous milestone of a run, or the previous page of a lesson.
     PreviousMilestone,
-    /// Deliver the message, or pick the item, that has this digit (1 to 9).
+    /// Deliver the message, or pick the item, that has this digit. A click on a choice can pass a
+    /// number above 9.
     Digit(u8),
     /// Select the previous item.
     Up,

@@ -7,7 +7,7 @@ use crate::engine::sim::{CannotPreempt, InvalidTiming, NotEnabled, SetupError, W
 use crate::engine::syntax::{ActionError, FileError};
 use crate::lesson::ActionNotAllowed;
 
-/// A rejected input. Its message is shown to the user, and any open menu or prompt stays open.
+/// A rejected input. Its message is shown to the user.
 ///
 /// `<kbd>…</kbd>` marks a key. The app drops the tags or, on a phone, names the key's button.
 #[derive(Debug, thiserror::Error)]

@@ -235,7 +235,8 @@ impl KeyHint {
         self
     }
 
-    /// Returns the key that a click on the hint sends, or `None` if the hint covers several keys.
+    /// Returns the key that a click on the hint sends, or `None` for the hints of the digits and of
+    /// ↑.
     pub fn key_sent_on_click(&self) -> Option<Key> {
         let is_range = matches!(self.command, AppCommand::Move(Move::Digit(_) | Move::Up));
         (!is_range).then_some(self.key)

@@ -8,8 +8,8 @@ use crate::tui::app::input::{AppCommand, ClickTarget, InputError, Key};
 
 /// The open overlay, if there is one.
 ///
-/// An overlay closes as soon as it yields an app command. It stays open after an error, so that the
-/// user can correct their input.
+/// An overlay closes as soon as it yields an app command, even one that then fails. It stays open
+/// after an error of its own, so that the user can correct their input.
 #[derive(Default)]
 pub(crate) struct OverlayHost {
     open: Option<Overlay>,

@@ -1,8 +1,7 @@
 //! Decides when the session on screen is saved, and under which name.
 //!
-//! Only that session can change, and it is saved before it is closed or another opens on top. So
-//! there is unsaved work only if that session's [`Revision`] (its version) differs from the saved
-//! one.
+//! That session is saved before it is closed or another opens on top. It has unsaved work if its
+//! [`Revision`] (its version) differs from the saved one.
 
 use std::time::Duration;
 

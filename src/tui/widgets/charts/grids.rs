@@ -186,7 +186,7 @@ fn centered_cell(text: &str, width: u16, style: Style) -> [Span<'static>; 2] {
     [Span::styled(text, style), Span::raw(" ")]
 }
 
-/// Draws the highest ballots that fit, and always the chosen one.
+/// Draws the highest ballots that fit, including the highest chosen one.
 impl Widget for &VoteGrid {
     fn render(self, area: Rect, buf: &mut Buffer) {
         draw_lines(self.lines(area.as_size()), area, buf);

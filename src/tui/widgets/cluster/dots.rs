@@ -42,9 +42,9 @@ pub(super) struct DotRow<'a> {
 /// The ways to write dots, from the longest to the shortest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd)]
 pub(super) enum DotFormat {
-    /// `2● 5● ▿● held`
+    /// `▿● held  2● 5●`
     WithWords,
-    /// `2● 5● ▿●`
+    /// `▿● 2● 5●`
     WithoutWords,
     /// `+3`
     CountOnly,

@@ -41,7 +41,8 @@ use crate::tui::scene::picture::{ClusterPicture, NodeView, SideView};
 
 /// Minimum box width that fits a pvalue. Below this, the cluster collapses into tables.
 const MIN_BOX_WIDTH: u16 = 15;
-/// Boxes never shrink below this width to make room for the grids or a side panel.
+/// Outside a partition, boxes don't shrink below this width to make room for the grids or a side
+/// panel.
 pub(in crate::tui::widgets) const COMFORTABLE_BOX_WIDTH: u16 = 26;
 /// The sides of a partition make room for the grids only if their boxes stay this wide.
 const MIN_PARTITIONED_BOX_WIDTH: u16 = 22;

@@ -58,7 +58,7 @@ pub(crate) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAr
     cluster::draw(&app.home().preview(), None, preview, buf, &mut Vec::new());
 }
 
-/// Draws one item per line, for a narrow screen or a screen reader.
+/// Draws one item per line, for a phone.
 pub(super) fn draw_menu_as_list(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     draw_lines(menu_lines(app), area, buf);
     let targets = HomeItem::VARIANTS.iter().copied().map(item_click_target);

@@ -59,7 +59,8 @@ pub struct PhoneSection {
     pub narrates_task_step: bool,
 }
 
-/// Returns the cluster drawn for `size`, or `None` if a menu or a page of text takes its place.
+/// Returns the cluster drawn for `size`, or `None` if help, a picker, a blanked screen or the home
+/// screen takes its place. For a page of text, the buffer has no rows.
 pub fn render_cluster_if_visible(
     app: &App,
     (columns, rows): (u16, u16),

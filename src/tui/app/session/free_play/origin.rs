@@ -1,5 +1,5 @@
-//! Where a run of free play comes from. The *sandbox* stands alone. Any other run is an
-//! *experiment*, which was opened on top of another session.
+//! Where a run of free play comes from. It is the *sandbox* or an *experiment*, which was opened on
+//! top of another session.
 
 use super::unsafe_setting::UnsafeSetting;
 use crate::engine::timeline::Replay;
@@ -74,7 +74,8 @@ impl Origin {
         }
     }
 
-    /// Translates the step numbers into those of `replay`, which may have added or dropped steps.
+    /// Translates the step numbers into those of `replay`, which may have added or dropped steps. A
+    /// generated run also loses its `verdict` and `unsafe_setting`.
     pub(super) fn renumber_steps_for(&mut self, replay: &Replay) {
         let end = replay.run.step_number();
         let renumber = |step: u32| match replay.length_before_each_step.get(step as usize) {
