@@ -60,8 +60,8 @@ impl AcceptorRecord {
 
     /// Returns the acceptor's highest vote in `slot` at the time that it promised `ballot`.
     ///
-    /// This is the vote that the promise reported: the promise was checked against `votes`, and the
-    /// acceptor can't have voted below `ballot` since.
+    /// Unless the promise lists the slot under `chosen`, this is the vote that it reported: the
+    /// promise was checked against `votes`, and the acceptor can't have voted below `ballot` since.
     pub(super) fn highest_vote_below_ballot(
         &self,
         ballot: LogBallot,

@@ -74,7 +74,8 @@ pub enum LogEvent {
 
 /// The fields of a `promise` event. In a slot that the acceptor knows to be decided, it may report
 /// the `chosen` command instead of its vote. An acceptor that has discarded old slots sets
-/// `from_slot`: below that slot, the promise reports no votes and doesn't count toward a quorum.
+/// `from_slot`: below that slot, the promise reports no votes, and counts toward a quorum only for
+/// a command that is already chosen.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[allow(missing_docs)]

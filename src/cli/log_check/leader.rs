@@ -57,7 +57,8 @@ impl QuorumCheck<'_> {
         line: &LogLine,
     ) -> CheckResult {
         let PValueEvent { ballot, slot, .. } = *proposal;
-        // A promise omits the votes below its `from_slot`, so it doesn't count for those slots.
+        // A promise omits the votes below its `from_slot`, so in those slots it counts only if the
+        // command is already chosen.
         let (usable_reports, unusable_reports): (Vec<_>, Vec<_>) = self
             .acceptors
             .values()
