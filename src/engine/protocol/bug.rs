@@ -21,8 +21,8 @@ macro_rules! bugs {
         /// An injectable bug.
         ///
         /// Most bugs are implemented by a function of the same name in `interceptors.rs`. The rest
-        /// only change a parameter: what survives a crash, a quorum size or a reconfiguration's
-        /// delay.
+        /// only change a parameter: what survives a crash, a quorum size, the id in a ballot or a
+        /// reconfiguration's delay.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
         #[derive(Serialize, Deserialize, Display, IntoStaticStr)]
         #[serde(rename_all = "snake_case")]

@@ -12,8 +12,8 @@ use std::collections::btree_set;
 
 use super::roles::replica::respond;
 use super::{
-    Acceptor, Ballot, Bug, Client, HandlerBranch, HandlerOutput, Leader, LeaderId, Message, Op,
-    PValue, ProcessId, ProtocolContext, Replica, ReplicaBranch, Role, Scout, SharedSet, Slot, pmax,
+    Acceptor, Ballot, Bug, Client, HandlerBranch, HandlerOutput, Leader, Message, Op, PValue,
+    ProcessId, ProtocolContext, Replica, ReplicaBranch, Role, Scout, SharedSet, Slot, pmax,
 };
 
 type Interceptor<R> = fn(&mut R, &mut Delivery<'_>);
@@ -40,7 +40,6 @@ fn implementation_of(bug: Bug) -> Implementation {
         Bug::IgnorePvalues => Implementation::Leader(ignore_pvalues),
         Bug::PreferOwnProposal => Implementation::Leader(prefer_own_proposal),
         Bug::PmaxLowest => Implementation::Leader(pmax_lowest),
-        Bug::NoTiebreak => Implementation::Leader(no_tiebreak),
         Bug::OverwriteProposal => Implementation::Leader(overwrite_proposal),
         Bug::PmaxFirst => Implementation::Leader(pmax_first),
         Bug::NewestLog => Implementation::Leader(newest_log),
@@ -54,6 +53,7 @@ fn implementation_of(bug: Bug) -> Implementation {
         Bug::Amnesia
         | Bug::ForgetAccepted
         | Bug::ForgetBallot
+        | Bug::NoTiebreak
         | Bug::ReuseBallot
         | Bug::ScoutQuorum1
         | Bug::CommanderQuorum1
@@ -342,34 +342,6 @@ fn overwrite_proposal(leader: &mut Leader, delivery: &mut Delivery<'_>) {
         leader.proposals.remove(&slot);
     }
     delivery.proceed(leader);
-}
-
-/// Makes every leader put id 0 in its new ballots, so that two leaders can pick the same ballot.
-/// This covers the elections that a preemption starts, and [`start_next_election`] covers others.
-fn no_tiebreak(leader: &mut Leader, delivery: &mut Delivery<'_>) {
-    match delivery.message {
-        Message::Preempted { .. } => as_leader_0(leader, |leader| delivery.proceed(leader)),
-        _ => delivery.proceed(leader),
-    }
-}
-
-/// Like [`Leader::start_next_election`], but subject to [`Bug::NoTiebreak`].
-pub(crate) fn start_next_election(
-    leader: &mut Leader,
-    ctx: &ProtocolContext,
-    output: &mut HandlerOutput,
-) {
-    if ctx.options.has_bug(Bug::NoTiebreak) {
-        as_leader_0(leader, |leader| leader.start_next_election(ctx, output));
-    } else {
-        leader.start_next_election(ctx, output);
-    }
-}
-
-fn as_leader_0(leader: &mut Leader, step: impl FnOnce(&mut Leader)) {
-    let id = std::mem::replace(&mut leader.id, LeaderId(0));
-    step(leader);
-    leader.id = id;
 }
 
 /// Returns the pvalue with the lowest ballot for each slot.

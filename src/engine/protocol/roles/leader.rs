@@ -124,7 +124,7 @@ impl Leader {
             let highest = self.preempted_by.unwrap_or(self.ballot_num);
             ballot.seqnum = highest.seqnum.saturating_add(1);
         }
-        self.start_phase1(ctx, ballot, output);
+        self.start_phase1(ctx, ctx.ballot_subject_to_bugs(ballot), output);
     }
 
     /// Becomes passive and spawns a scout for `ballot`.

@@ -8,7 +8,6 @@ use super::{NotEnabled, World};
 use crate::engine::protocol::{
     AcceptorId, Ballot, ClientId, Command, CommandId, Configuration, HandlerBranch, HandlerOutput,
     LeaderId, LeaderStart, Message, Op, ProcessId, ReplicaBranch, ReplicaId, Slot, StableField,
-    interceptors,
 };
 use crate::engine::sim::setup::check_options;
 use crate::engine::sim::{
@@ -98,11 +97,9 @@ impl World {
         Ok(self.start_next_election(leader))
     }
 
-    /// Starts an election. The call goes through `interceptors`, the module that injects bugs,
-    /// because the bug `NoTiebreak` changes the ballot.
     pub(super) fn start_next_election(&mut self, leader: LeaderId) -> Vec<Event> {
         let output = self.leaders[usize::from(leader)]
-            .run(|leader, output| interceptors::start_next_election(leader, &self.context, output));
+            .run(|leader, output| leader.start_next_election(&self.context, output));
         self.send(leader.into(), output)
     }
 
