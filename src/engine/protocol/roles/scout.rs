@@ -60,9 +60,7 @@ impl Scout {
                 output.send(leader, adopted);
                 return ThreadStatus::Exited;
             }
-        } else if ballot_num > Some(ballot) {
-            // This test is equivalent to the plain `else` of Figure 6b, because a correct acceptor
-            // never replies to a `p1a` with a lower ballot.
+        } else {
             output.record_branch(ScoutBranch::P1bPreempted { ballot });
             output.send(leader, Message::Preempted { ballot: ballot_num });
             return ThreadStatus::Exited;
