@@ -52,8 +52,7 @@ impl Task {
 
     /// Returns the steps taken since the start of the task, in order.
     pub fn steps_in_attempt<'a>(&self, run: &'a RunTree) -> Vec<&'a Step> {
-        let steps = run.steps_since_node(self.start).unwrap_or_default();
-        steps.into_iter().map(|(_, step)| step).collect()
+        run.steps_since_node(self.start).unwrap_or_default()
     }
 
     /// Returns `true` if the goal has held at any point since the start of the task.

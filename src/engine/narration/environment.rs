@@ -99,15 +99,12 @@ pub(super) fn describe_option_change(
         return describe_action_only(view, step, "The rules change".to_owned());
     }
     let description = describe_action_only(view, step, summarize_option_change(change));
-    match change {
-        OptionChange::Bugs(SetChange::Add(bug)) if !bug.fields_lost_in_crash().is_empty() => {
-            description.with_sentence("Crash one to see the effect.")
-        }
-        OptionChange::SetValue(_)
-        | OptionChange::Window(_)
-        | OptionChange::Stable(_)
-        | OptionChange::Bugs(_) => description,
+    if let OptionChange::Bugs(SetChange::Add(bug)) = change
+        && !bug.fields_lost_in_crash().is_empty()
+    {
+        return description.with_sentence("Crash one to see the effect.");
     }
+    description
 }
 
 /// Returns `change` in a few words, such as `Inject bug amnesia` or `Duel starts`. In a duel,
@@ -131,10 +128,6 @@ pub fn summarize_option_change(change: OptionChange) -> String {
             format!("Set {change}")
         }
     }
-}
-
-pub(super) fn describe_crash(view: &ViewOptions, step: &Step, machine: Machine) -> StepDescription {
-    describe_action_only(view, step, format!("{machine} crashes"))
 }
 
 pub(super) fn describe_restart(

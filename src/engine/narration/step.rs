@@ -57,11 +57,6 @@ pub fn summarize_step(view: &ViewOptions, step: &Step) -> String {
 ///
 /// This applies the action to a copy of the state, so it costs as much as a step.
 pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Action) -> String {
-    if let Action::StartElection(leader) = action
-        && state.world.leader(*leader).is_none()
-    {
-        return format!("{leader} joins and starts an election.");
-    }
     match state.step(action.clone()) {
         Ok(step) => narrate_step(view, &step),
         Err(NotEnabled::ReceiverDown(process)) => {
@@ -103,7 +98,6 @@ fn describe_without_garbage_collection(view: &ViewOptions, step: &Step) -> StepD
         Action::Duplicate(envelope) => {
             environment::describe_message_fault(view, step, envelope, "duplicated")
         }
-        Action::Crash(machine) => environment::describe_crash(view, step, *machine),
         Action::Restart(machine) => environment::describe_restart(view, step, *machine),
         Action::Wipe(machine) => environment::describe_disk_wipe(view, step, *machine),
         Action::Resend(process) => environment::describe_resend(view, step, *process),
@@ -111,7 +105,7 @@ fn describe_without_garbage_collection(view: &ViewOptions, step: &Step) -> StepD
             environment::describe_p1a_resend(step, *leader, *acceptor)
         }
         Action::Partition(partition) => environment::describe_partition(view, step, partition),
-        Action::Slow(_) | Action::Heal | Action::Wait => {
+        Action::Crash(_) | Action::Slow(_) | Action::Heal | Action::Wait => {
             let summary = action_label(view, &step.before.world, &step.action);
             environment::describe_action_only(view, step, summary)
         }

@@ -6,6 +6,7 @@ use std::fmt;
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
+use crate::engine::narration::join_with_or;
 use crate::engine::wording::truncate;
 
 /// The width at which a [`FileError`]'s message is truncated, since it may quote arbitrary input.
@@ -148,12 +149,7 @@ pub fn escape_unprintable(text: &str) -> String {
 
 /// Formats `names` as `` `a`, `b` or `c` ``.
 pub(super) fn format_alternatives<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
-    let quoted: Vec<String> = names.into_iter().map(|name| format!("`{name}`")).collect();
-    match quoted.as_slice() {
-        [] => "nothing".to_owned(),
-        [only] => only.clone(),
-        [first @ .., last] => format!("{} or {last}", first.join(", ")),
-    }
+    join_with_or(names.into_iter().map(|name| format!("`{name}`")))
 }
 
 /// Returns the end of an "unknown name" message: "; did you mean …?" if one of `names` is close to

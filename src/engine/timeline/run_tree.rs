@@ -258,7 +258,7 @@ impl RunTree {
             Some((self.step_number_of(node), costs.clone()))
         });
         let (step_number, mut costs) = checkpoint.unwrap_or_default();
-        for (_, step) in self.steps_after_step_number(step_number) {
+        for step in self.steps_after_step_number(step_number) {
             costs.observe(step);
         }
         costs
@@ -286,7 +286,7 @@ impl RunTree {
 
     /// Returns the actions that led to the current state, in order.
     pub fn actions(&self) -> Vec<Action> {
-        self.steps_after_step_number(0).map(|(_, step)| step.action.clone()).collect()
+        self.steps_after_step_number(0).map(|step| step.action.clone()).collect()
     }
 
     /// Returns the steps that led to the current state, newest first, each with its resulting node.
@@ -296,9 +296,9 @@ impl RunTree {
             .map_while(|id| Some((id, self.nodes[id].step.as_deref()?)))
     }
 
-    /// Returns the steps from `from` to the current state, oldest first, each with its resulting
-    /// node. Returns `None` if the current run doesn't pass through `from`.
-    pub fn steps_since_node(&self, from: NodeId) -> Option<Vec<(NodeId, &Step)>> {
+    /// Returns the steps from `from` to the current state, oldest first. Returns `None` if the
+    /// current run doesn't pass through `from`.
+    pub fn steps_since_node(&self, from: NodeId) -> Option<Vec<&Step>> {
         let step = self.step_number_of(from);
         let is_reached = self.nodes.is_on_current_branch(from) && step <= self.step_number();
         is_reached.then(|| self.steps_after_step_number(step).collect())
@@ -313,10 +313,8 @@ impl RunTree {
             .collect()
     }
 
-    fn steps_after_step_number(&self, step: u32) -> impl Iterator<Item = (NodeId, &Step)> {
-        self.path_after_step(step)
-            .into_iter()
-            .filter_map(|node| Some((node, self.nodes[node].step.as_deref()?)))
+    fn steps_after_step_number(&self, step: u32) -> impl Iterator<Item = &Step> {
+        self.path_after_step(step).into_iter().filter_map(|node| self.nodes[node].step.as_deref())
     }
 
     /// Returns the nodes after step number `step`, up to the current one.

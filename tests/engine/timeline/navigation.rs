@@ -113,7 +113,7 @@ fn steps_are_found_by_number_and_by_node() {
 
     run.jump_to_step(u32::MAX);
     let since = run.steps_since_node(middle).unwrap();
-    assert!(since.iter().map(|(_, step)| &step.action).eq(&actions[120..]));
+    assert!(since.iter().map(|step| &step.action).eq(&actions[120..]));
 }
 
 /// A model of the tree: the actions that lead to each node.

@@ -489,13 +489,11 @@ impl IncrementalCheck<'_> {
     }
 
     /// Returns `true` if the step may clear a violation in a slot that it didn't change. A new
-    /// promise can clear an `UnsafeProposal` by shutting out the lower ballot, and a newly
-    /// submitted command can clear a `DecidedButNotRequested`.
+    /// promise can clear an `UnsafeProposal` by shutting out the lower ballot.
     fn may_clear_violations(&self) -> bool {
         let (before, after) = (self.before.world, self.after.world);
-        before.context().commands.len() != after.context().commands.len()
-            || zip(before.acceptors(), after.acceptors())
-                .any(|(old, new)| new.state.ballot_num > old.state.ballot_num)
+        zip(before.acceptors(), after.acceptors())
+            .any(|(old, new)| new.state.ballot_num > old.state.ballot_num)
     }
 
     fn is_safe_replica_change(&self, old: &Replica, new: &Replica) -> bool {

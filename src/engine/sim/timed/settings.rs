@@ -158,7 +158,7 @@ impl fmt::Display for TimingSetting {
 /// A timing setting that is out of range.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum InvalidTiming {
-    /// A duration is too short, too long, or not a whole number of milliseconds.
+    /// A duration is too short or too long.
     #[error("the {name} must be from {} to {} ms, not {value:?}", .min.as_millis(), MAX_DURATION.as_millis())]
     Duration {
         /// The name of the setting.
@@ -232,7 +232,7 @@ impl TimingSettings {
             ("ping interval", self.ping_interval, tick),
             ("timeout", self.timeout, tick),
         ] {
-            if value != truncate_to_millis(value) || !(min..=MAX_DURATION).contains(&value) {
+            if !(min..=MAX_DURATION).contains(&value) {
                 return Err(InvalidTiming::Duration { name, value, min });
             }
         }
