@@ -4,7 +4,7 @@ use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::session::Session;
-use crate::tui::app::session::free_play::{FreePlay, options};
+use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::workspace::Workspace;
 
 /// Starts or pauses autoplay. In a lesson, autoplay uses a copy of the page's run.
@@ -25,7 +25,10 @@ pub(crate) fn change_speed(session: &mut Session, direction: CycleDirection) -> 
     FollowUp::notice_if(!is_playing, notice)
 }
 
+/// Turns timed mode on or off, and pauses autoplay.
 pub(crate) fn toggle_timed_mode(play: &mut FreePlay) -> UpdateResult {
+    play.pause();
+    play.set_timing(play.timing().clone(), !play.is_timed())?;
     let notice = "Timed mode is on. Press <kbd>g</kbd> to run the clock, or <kbd>Space</kbd> to take one step.";
-    Ok(FollowUp::notice_if(options::toggle_timed_mode(play)?, notice))
+    Ok(FollowUp::notice_if(play.is_timed(), notice))
 }

@@ -424,12 +424,12 @@ impl Session {
         }
     }
 
-    /// Applies `actions` to the open task, if any, provided that it allows them. One undo reverts
+    /// Applies `actions` to the lesson's open task, provided that it allows them. One undo reverts
     /// them all.
     pub(super) fn apply_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
         self.selector.deselect();
         match &mut self.mode {
-            Mode::FreePlay(_) => Ok(()),
+            Mode::FreePlay(_) => unreachable!("only a lesson has tasks"),
             Mode::Guided(guide) => guide.apply_in_task(actions),
         }
     }

@@ -12,13 +12,6 @@ use crate::engine::timeline::{Plan, RunTree};
 use crate::tui::app::input::{InputError, OptionsMenuValues};
 use crate::tui::app::library::DEFAULT_RUN_TITLE;
 
-/// Turns timed mode on or off, and pauses autoplay. Returns `true` if timed mode is on.
-pub(crate) fn toggle_timed_mode(play: &mut FreePlay) -> Result<bool, InputError> {
-    play.pause();
-    play.set_timing(play.timing().clone(), !play.is_timed())?;
-    Ok(play.is_timed())
-}
-
 /// Makes the leaders of timed mode wait for a timeout, if they are set to retry at once.
 pub(crate) fn stop_retrying_at_once(play: &mut FreePlay) -> Result<(), InputError> {
     if play.timing().back_off != BackOff::AtOnce {

@@ -100,7 +100,7 @@ impl FreePlay {
         self.stepper.next_action()
     }
 
-    pub(super) fn timing(&self) -> &TimingSettings {
+    pub(crate) fn timing(&self) -> &TimingSettings {
         self.stepper.timing()
     }
 
@@ -215,7 +215,7 @@ impl FreePlay {
     }
 
     /// Turns timed mode on or off, with these settings.
-    pub(super) fn set_timing(
+    pub(crate) fn set_timing(
         &mut self,
         timing: TimingSettings,
         is_on: bool,

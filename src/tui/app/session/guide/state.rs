@@ -275,7 +275,10 @@ impl Guide {
                 Ok(())
             }),
             Move::Back | Move::ClickerBack if self.has_steps_in_task() => {
-                self.change_task(OpenTask::undo)
+                self.change_task(|task, work| {
+                    task.undo(work);
+                    Ok(())
+                })
             }
             Move::Step | Move::Confirm if takes_choice => self.confirm_choice(),
             // → turns the pages too, so one press too many must not give the answer away.

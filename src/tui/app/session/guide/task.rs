@@ -95,13 +95,10 @@ impl OpenTask {
         Ok(())
     }
 
-    pub(super) fn undo(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
+    pub(super) fn undo(&mut self, work: &mut StudentWork) {
         let mut run = self.attempt(work).clone();
-        if !run.undo() {
-            return Err(InputError::AtFirstStep);
-        }
+        run.undo();
         self.replace_attempt(work, run);
-        Ok(())
     }
 
     pub(super) fn redo(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
