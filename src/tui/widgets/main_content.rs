@@ -40,7 +40,7 @@ pub(super) struct CodeAndLogPanels {
     /// The areas of the log, the main content and the code.
     areas: [Rect; 3],
     /// Whether the log, the boxes and the first handler all fit without being cut off.
-    pub(super) all_fit: bool,
+    all_fit: bool,
 }
 
 impl CodeAndLogPanels {
@@ -108,16 +108,24 @@ pub(super) fn rows_left_by_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
     area.height.checked_sub(needed)
 }
 
-/// Draws the main content, with the page's log panel above and its code panel below.
-pub(super) fn draw(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+/// Draws the main content, with the page's log panel above and its code panel below. Returns
+/// `false` if the page has such panels and they don't fit.
+pub(super) fn draw(
+    scene: &Scene<'_>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) -> bool {
     if !scene.has_code_or_log_panel() {
-        return draw_without_code_or_log(scene, area, buf, clicks);
+        draw_without_code_or_log(scene, area, buf, clicks);
+        return true;
     }
     let panels = CodeAndLogPanels::new(scene, area);
     let [above, middle, below] = panels.areas;
     draw_lines(panels.log, above, buf);
     draw_without_code_or_log(scene, middle, buf, clicks);
     draw_lines(panels.code, below, buf);
+    panels.all_fit
 }
 
 pub(super) fn draw_without_code_or_log(

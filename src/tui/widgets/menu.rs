@@ -100,25 +100,27 @@ pub(super) fn draw_for_touch_screen(
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
-    match overlay {
-        Overlay::Picker(picker) => picker_list(picker).draw(area, buf, clicks),
-        Overlay::FaultMenu(menu) => {
-            fault_menu_list(menu, InputDevice::Touch).draw(area, buf, clicks);
-        }
-        Overlay::Options(menu) => options_list(menu, InputDevice::Touch).draw(area, buf, clicks),
-        other => draw_overlay(other, area, buf, clicks),
+    match list_of(overlay, InputDevice::Touch) {
+        Some(list) => list.draw(area, buf, clicks),
+        None => draw_overlay(overlay, area, buf, clicks),
     }
 }
 
 /// Returns the list in `overlay` as text for screen readers, or `None` if it isn't a menu.
 pub(super) fn menu_as_plain_text(overlay: &Overlay) -> Option<String> {
-    let list = match overlay {
-        Overlay::FaultMenu(menu) => fault_menu_list(menu, InputDevice::Keyboard),
-        Overlay::Picker(picker) => picker_list(picker),
-        Overlay::Options(menu) => options_list(menu, InputDevice::Keyboard),
-        _ => return None,
-    };
-    Some(list.to_plain_text())
+    list_of(overlay, InputDevice::Keyboard).map(|list| list.to_plain_text())
+}
+
+fn list_of(overlay: &Overlay, device: InputDevice) -> Option<GroupedList> {
+    match overlay {
+        Overlay::FaultMenu(menu) => Some(fault_menu_list(menu, device)),
+        Overlay::Picker(picker) => Some(picker_list(picker)),
+        Overlay::Options(menu) => Some(options_list(menu, device)),
+        Overlay::Help(_)
+        | Overlay::TargetPrompt(_)
+        | Overlay::CommandLine(_)
+        | Overlay::Search(_) => None,
+    }
 }
 
 fn picker_list(picker: &Picker) -> GroupedList {

@@ -29,7 +29,7 @@ use crate::tui::widgets::cluster::{
     COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH, TableBorder, fits_as_boxes,
 };
 use crate::tui::widgets::key_bar::hint_line;
-use crate::tui::widgets::main_content::{CodeAndLogPanels, rows_left_by_boxes};
+use crate::tui::widgets::main_content::rows_left_by_boxes;
 use crate::tui::widgets::status_lines::Narration;
 use crate::tui::widgets::text::{blank_buffer, display_width, nth_row};
 use crate::tui::widgets::text_panel::TextPanelHeight;
@@ -326,12 +326,10 @@ impl RunScreen<'_> {
     }
 
     fn draw_main_content(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
-        let scene = self.scene;
         // These are the pseudocode and the logs that a lesson's page draws around the cluster, not
         // the tabbed panel.
         state.is_code_or_log_cut_off =
-            scene.has_code_or_log_panel() && !CodeAndLogPanels::new(scene, area).all_fit;
-        main_content::draw(scene, area, buf, &mut state.clicks);
+            !main_content::draw(self.scene, area, buf, &mut state.clicks);
     }
 
     fn draw_cluster_and_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
