@@ -63,8 +63,10 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
             library.update_from_saved_data(&data);
         }
     }
-    for (id, text) in entries_under_prefix(stored, LESSON_PREFIX) {
-        if let Ok(lesson) = Lesson::parse(id, text) {
+    for (key, text) in stored {
+        if let Some(id) = key.strip_prefix(LESSON_PREFIX)
+            && let Ok(lesson) = Lesson::parse(id, text)
+        {
             library.add_or_replace_lesson_by_id(lesson);
         }
     }
@@ -134,11 +136,4 @@ impl LocalStorage {
         writes.insert(key, text);
         writes
     }
-}
-
-fn entries_under_prefix<'a>(
-    stored: &'a Entries,
-    prefix: &'a str,
-) -> impl Iterator<Item = (&'a str, &'a str)> {
-    stored.iter().filter_map(move |(key, text)| Some((key.strip_prefix(prefix)?, text.as_str())))
 }

@@ -59,30 +59,37 @@ struct TimingArgs {
     #[arg(long, value_name = "N", default_value_t = TimingSettings::default().seed)]
     seed: u64,
     /// Mean one-way message delay
-    #[arg(long, value_name = "MS", default_value_t = 100)]
+    #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().delay))]
     delay_ms: u64,
     /// Maximum deviation from the mean delay
-    #[arg(long, value_name = "PERCENT", default_value = "20", value_parser = parse_percent)]
+    #[arg(long, value_name = "PERCENT", value_parser = parse_percent)]
+    #[arg(default_value_t = TimingSettings::default().jitter_percent)]
     jitter: u8,
     /// Percentage of messages to drop
-    #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = parse_percent)]
+    #[arg(long, value_name = "PERCENT", value_parser = parse_percent)]
+    #[arg(default_value_t = TimingSettings::default().loss_percent)]
     loss: u8,
     /// Time a node takes to send or receive one message
-    #[arg(long, value_name = "MS", default_value_t = 5)]
+    #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().service_time))]
     service_ms: u64,
     /// Time an acceptor waits for its disk before it promises or accepts
-    #[arg(long, value_name = "MS", default_value_t = 50)]
+    #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().disk_delay))]
     disk_ms: u64,
     /// Interval at which a passive leader pings its rival
-    #[arg(long, value_name = "MS", default_value_t = 300)]
+    #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().ping_interval))]
     ping_ms: u64,
     /// Time a passive leader waits for a silent rival before starting an election; it should
     /// cover a round trip and a few ping intervals
-    #[arg(long, value_name = "MS", default_value_t = 1_000)]
+    #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().timeout))]
     timeout_ms: u64,
     /// Retry policy of a preempted leader
-    #[arg(long, value_name = "POLICY", default_value = "fixed", value_parser = back_off_parser())]
+    #[arg(long, value_name = "POLICY", value_parser = back_off_parser())]
+    #[arg(default_value_t = TimingSettings::default().back_off)]
     back_off: BackOff,
+}
+
+fn millis(duration: Duration) -> u64 {
+    duration.as_millis() as u64
 }
 
 fn parse_seconds(text: &str) -> Result<Duration, String> {

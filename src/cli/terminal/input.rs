@@ -30,7 +30,7 @@ pub(super) enum Input {
 
 /// Turns crossterm's events into whole keys and pastes.
 #[derive(Default)]
-pub struct InputReader {
+pub(crate) struct InputReader {
     /// The keys of the last burst that have yet to be returned.
     queued_keys: VecDeque<Key>,
     /// The event that was read past the end of a burst or an escape sequence.
@@ -43,7 +43,7 @@ impl InputReader {
     /// # Errors
     ///
     /// Fails on a terminal I/O error.
-    pub fn poll_key(&mut self, timeout: Duration) -> io::Result<Option<Key>> {
+    pub(crate) fn poll_key(&mut self, timeout: Duration) -> io::Result<Option<Key>> {
         Ok(match self.poll(timeout)? {
             Some(Input::Key(key)) => Some(key),
             Some(Input::Paste(_) | Input::Mouse(_) | Input::Resize) | None => None,

@@ -24,7 +24,7 @@ use crossterm::terminal::{
 };
 use crossterm::{cursor, event, execute};
 use event_loop::EventLoop;
-pub use input::InputReader;
+pub(crate) use input::InputReader;
 use ratatui::backend::CrosstermBackend;
 use ratatui::layout::Rect;
 use ratatui::{DefaultTerminal, Terminal, TerminalOptions, Viewport};
@@ -51,7 +51,7 @@ type CrosstermTerminal = ManuallyDrop<DefaultTerminal>;
 /// # Errors
 ///
 /// Fails if standard input or standard output is redirected.
-pub fn ensure_terminal() -> io::Result<()> {
+pub(crate) fn ensure_terminal() -> io::Result<()> {
     if io::stdin().is_terminal() && io::stdout().is_terminal() {
         return Ok(());
     }
