@@ -23,7 +23,7 @@ mod run_builder;
 mod summary;
 mod verdict_text;
 
-pub use ballot_search::{BallotSearch, SortedRun};
+pub use ballot_search::{BallotSearch, SortedRun, is_plain_paxos};
 pub use bfs::BreadthFirstSearch;
 pub use query::{Budget, Goal, Query, SearchOutcome};
 pub use reach_question::{BallotNumbering, ReachQuestion};

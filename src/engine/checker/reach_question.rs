@@ -13,7 +13,7 @@ use std::fmt;
 
 use itertools::Itertools;
 
-use super::ballot_search::BallotSearch;
+use super::ballot_search::is_plain_paxos;
 use super::run_builder::build_run_from_summaries;
 use super::summary::summarize_ballots;
 use crate::engine::protocol::{
@@ -89,10 +89,10 @@ impl ReachQuestion {
     /// Returns a question about a fresh start with the acceptors, quorums and bugs of `world`.
     fn with_whole_number_ballots(votes: &LastVotes<u32>, world: &World) -> Self {
         let start = State::new(&fresh_setup(world, 1));
-        let is_plain_paxos = start.is_ok_and(|start| BallotSearch::can_be_exhaustive(&start));
+        let is_plain = start.is_ok_and(|start| is_plain_paxos(&start));
         // With a bug, one leader is not enough: many bugs show only when leaders compete. Also,
         // only in correct Paxos does the search restart one leader to stand in for several.
-        let leaders = if is_plain_paxos { 1 } else { competing_leader_count(votes) };
+        let leaders = if is_plain { 1 } else { competing_leader_count(votes) };
         // `NoTiebreak` drops the leader's id from ballots, so only their rounds can tell them
         // apart.
         let numbering = if world.context().options.has_bug(Bug::NoTiebreak) {

@@ -9,7 +9,7 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, ActionKind, Machine, State, next_client_request};
 
-use super::ballot_search::BallotSearch;
+use super::ballot_search::{BallotSearch, is_plain_paxos};
 use super::bfs::BreadthFirstSearch;
 use super::query::{Budget, Goal, Query, SearchOutcome};
 use super::reason::Reason;
@@ -143,7 +143,7 @@ fn first_stage(start: &State, goal: &Goal) -> Stage {
 /// Returns `true` if a quick check, without a search, shows that the outages rule out `goal`.
 fn is_blocked_by_outages(start: &State, goal: &Goal) -> bool {
     goal.needs_undeliverable_proposal(start)
-        || (BallotSearch::can_be_exhaustive(start) && goal.needs_undeliverable_p2a(start))
+        || (is_plain_paxos(start) && goal.needs_undeliverable_p2a(start))
 }
 
 fn directly_built_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
@@ -295,7 +295,7 @@ impl NextProposal {
         let applies = named_acceptors.count() >= phase1_quorum.size()
             && named_acceptors.iter().all(|acceptor| world.is_up(acceptor.into()))
             && world.partition().is_none()
-            && BallotSearch::can_be_exhaustive(start);
+            && is_plain_paxos(start);
         if !applies {
             return None;
         }

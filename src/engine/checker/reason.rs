@@ -64,7 +64,7 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{HighestPValues, State, World};
 
-use super::ballot_search::BallotSearch;
+use super::ballot_search::is_plain_paxos;
 use super::query::Goal;
 
 /// Why a goal can't be reached. A field called `asked` is a pvalue from the question.
@@ -182,7 +182,7 @@ impl Reason {
         };
         // The reasons below make the same assumptions as an exhaustive search: correct Paxos, with
         // no reconfiguration or garbage collection.
-        if !BallotSearch::can_be_exhaustive(start) {
+        if !is_plain_paxos(start) {
             return None;
         }
         let finder = ReasonFinder::new(start, wanted);

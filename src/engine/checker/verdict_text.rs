@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use itertools::{Itertools, chain};
 
-use super::ballot_search::BallotSearch;
+use super::ballot_search::is_plain_paxos;
 use super::query::{Goal, SearchState};
 use super::reach_question::{BallotNumbering, ReachQuestion, format_ballot};
 use super::reachability_check::{NextProposal, Outage, Verdict};
@@ -65,12 +65,6 @@ impl VerdictWriter<'_> {
         VerdictText { summary, ..VerdictText::default() }
     }
 
-    /// Returns `true` if no bug, unsafe storage, garbage collection or reconfiguration is in use or
-    /// has affected the run. Quorums need not intersect.
-    fn is_plain_paxos(&self) -> bool {
-        BallotSearch::can_be_exhaustive(self.start)
-    }
-
     fn bug_clause(&self) -> &'static str {
         if self.start.world.context().options.has_bug_or_unsafe_storage() {
             ", with a bug on"
@@ -98,7 +92,7 @@ impl VerdictWriter<'_> {
         let quorum = end.quorum_for_slot(slot);
         let may_have_voted = |acceptor| wanted.by_acceptor.get(&acceptor) != Some(&None);
         // A bug or a wiped disk can erase votes, so an acceptor without any may still have voted.
-        if self.is_plain_paxos() && !quorum.with_replies_where(may_have_voted).is_reached() {
+        if is_plain_paxos(self.start) && !quorum.with_replies_where(may_have_voted).is_reached() {
             return format!("Nothing is chosen, because no {} has voted.", quorum.noun());
         }
         let commands = match (&chosen[..], wanted.vote_shared_by(quorum, slot)) {
@@ -154,7 +148,7 @@ impl VerdictWriter<'_> {
             Goal::HighestPValues(_) => {
                 let ballots = summarize_ballots(&self.start.world, actions);
                 // A line says what a leader "must propose", which may be false with a bug.
-                if self.is_plain_paxos() {
+                if is_plain_paxos(self.start) {
                     let line =
                         |ballot: &BallotSummary| (ballot.last_step, self.ballot_line(ballot));
                     ballot_lines.extend(ballots.iter().map(line));
@@ -255,7 +249,7 @@ impl VerdictWriter<'_> {
             .collect();
         let mut notes = String::new();
         // With a bug on, a restart may instead be there to trigger the bug.
-        if !restarted.is_empty() && self.is_plain_paxos() {
+        if !restarted.is_empty() && is_plain_paxos(self.start) {
             let machines = join_with_and(restarted);
             notes += &format!(" This run restarts {machines} to erase an earlier proposal.");
         }
@@ -325,7 +319,7 @@ impl VerdictWriter<'_> {
 
     fn write_inconclusive(&self, state_count: usize) -> String {
         let states = format_count(state_count, "state", "states");
-        let reason = if BallotSearch::can_be_exhaustive(self.start) {
+        let reason = if is_plain_paxos(self.start) {
             "There are too many states to try them all."
         } else if self.start.world.context().options.has_bug_or_unsafe_storage() {
             "While a bug is on, the search often misses runs, so the state may still be reachable."

@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 
 use paxoscope::engine::checker::{
     BallotSearch, Goal, ReachQuestion, ReachabilityCheck, SearchOutcome, SortedRun, Verdict,
+    is_plain_paxos,
 };
 use paxoscope::engine::protocol::{Ballot, Bug, CommandId, MessageKind, Op, Slot};
 use paxoscope::engine::sim::rng::Rng;
@@ -381,7 +382,7 @@ impl OutcomeCounts {
         }
         // A search that can't be exhaustive, as with a bug, must merely not rule the goal out. A
         // short search is enough to check that.
-        let can_be_exhaustive = BallotSearch::can_be_exhaustive(&case.start);
+        let can_be_exhaustive = is_plain_paxos(&case.start);
         let max_steps = if can_be_exhaustive { MAX_STEPS } else { MAX_STEPS / 10 };
         match search_and_replay(&case.start, goal, max_steps) {
             SearchOutcome::Found { .. } => self.found += 1,
@@ -603,7 +604,7 @@ fn random_runs_with_the_same_fingerprint_have_the_same_successors() {
         let Some(goal) = rng.pick(&goals) else {
             continue;
         };
-        if BallotSearch::can_be_exhaustive(&case.start) {
+        if is_plain_paxos(&case.start) {
             let description = format!("{goal:?}\n{}", case.description);
             pairs += check_equal_fingerprints(&case.start, goal, MAX_STEPS / 40, &description);
         }

@@ -126,7 +126,7 @@ impl BallotSearch {
             return None;
         }
         let slot_groups = slot_groups(start, goal)?;
-        let covers_every_run = Self::can_be_exhaustive(start);
+        let covers_every_run = is_plain_paxos(start);
         let mut passes = VecDeque::new();
         if start.world.context().options.bugs.is_empty() {
             passes.extend(slot_groups.iter().cloned().map(Pass::exhaustive));
@@ -148,16 +148,6 @@ impl BallotSearch {
             covers_every_run,
             work_units_left: max_work_units,
         })
-    }
-
-    /// Returns `true` if sorting loses no run from `start`, so that a search can be exhaustive.
-    pub fn can_be_exhaustive(start: &State) -> bool {
-        let options = &start.world.context().options;
-        !options.has_bug_or_unsafe_storage()
-            && !start.monitor.has_deviated_from_correct_paxos()
-            && !start.world.context().has_reconfiguration_request()
-            && !options.garbage_collection
-            && start.history().sent_count(MessageKind::Progress) == 0
     }
 
     /// Returns the number of distinct states seen so far.
@@ -264,6 +254,20 @@ impl BallotSearch {
         self.best_run = Some(actions);
         true
     }
+}
+
+/// Returns `true` if no bug, unsafe storage, garbage collection or reconfiguration is in use, and
+/// no step so far has deviated from correct Paxos, as a disk wipe does. Quorums that don't
+/// intersect count only once they have affected a step.
+///
+/// Sorting then loses no run from `start`, so a [`BallotSearch`] can be exhaustive.
+pub fn is_plain_paxos(start: &State) -> bool {
+    let options = &start.world.context().options;
+    !options.has_bug_or_unsafe_storage()
+        && !start.monitor.has_deviated_from_correct_paxos()
+        && !start.world.context().has_reconfiguration_request()
+        && !options.garbage_collection
+        && start.history().sent_count(MessageKind::Progress) == 0
 }
 
 /// Returns the sets of slots to search, one after the other, or `None` if `goal` is not supported.
