@@ -229,6 +229,20 @@ test("the licenses of the libraries can be read", async () => {
   await page.locator("#dialog").waitFor({ state: "hidden" })
 })
 
+test("Tab after Esc goes to the app, so that Space doesn't press a button that is out of sight", async () => {
+  const page = await open("#roles/5")
+  await press(page, "?", "Escape", "Tab", " ", "End")
+  await waitForText(page, "Page 5, skipped")
+})
+
+test("phone: a tap that closes the menu does nothing else", async () => {
+  const page = await open("#roles/5", PHONE)
+  await page.tap("#more")
+  await page.locator("#text button").first().dispatchEvent("click")
+  await press(page, "End")
+  await waitForText(page, "Page 5, skipped", "#text")
+})
+
 test("a link to a slide opens it, and sharing gives the same link", async () => {
   const page = await open("#slides/13", { ...DESKTOP, colorScheme: "dark" })
   await screenshot(page, "desktop-slide")
