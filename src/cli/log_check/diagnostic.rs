@@ -39,7 +39,6 @@ pub(super) enum NoteKind {
     Note,
     Help,
     Example,
-    Warning,
 }
 
 /// A description of a problem in a log: the offending line and the earlier lines that prove it.

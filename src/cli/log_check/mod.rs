@@ -64,12 +64,9 @@ pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
         "line {} looks like an event, but was skipped because it doesn't start with `{{`",
         skipped.number
     );
-    let error = match outcome {
-        Ok(_) => LogError::unusable_log(problem)
-            .with_offending_span(skipped.full_span())
-            .with_example_event(EventKind::Apply),
-        Err(error) => error.with_note(NoteKind::Warning, problem),
-    };
+    let error = LogError::unusable_log(problem)
+        .with_offending_span(skipped.full_span())
+        .with_example_event(EventKind::Apply);
     let help = "write each event as a line of JSON, without a timestamp, log level or other prefix";
     Err(error.with_note(NoteKind::Help, help))
 }

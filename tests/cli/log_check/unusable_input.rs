@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use paxoscope::cli::log_check::{LogError, LogRule, check_log};
+use paxoscope::cli::log_check::{LogError, check_log};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -162,10 +162,10 @@ fn other_output_may_mention_events() {
 }
 
 #[test]
-fn violation_after_a_skipped_event_is_reported_with_a_warning() {
-    let log = Log::new().elect().line(r#"12:00:01 {"event": "vote"}"#);
-    let text = log.apply(1, "A").assert_breaks(LogRule::ApplyChosen);
-    assert!(text.contains("warning: line 4 looks like"), "{text}");
+fn log_with_a_skipped_event_is_not_accused_of_breaking_a_rule() {
+    let log = Log::new().elect().line(r#"12:00:01 {"event": "vote"}"#).apply(1, "A");
+    let error = check_log(log.text.as_bytes()).unwrap_err();
+    assert!(matches!(error, LogError::Unusable(_)), "{error:?}");
 }
 
 /// Takes a log that breaks a rule, and replaces one of its bytes for each of the `edits`.
