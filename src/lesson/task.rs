@@ -101,19 +101,14 @@ impl Task {
     }
 
     /// Explains why the goal is no longer reachable, or returns `None` if it may still be.
-    ///
-    /// If `outcome` is inconclusive, this detects only the dead ends that the author has listed.
     pub fn dead_end_reason(&self, run: &RunTree, outcome: &SearchOutcome) -> Option<String> {
-        if matches!(outcome, SearchOutcome::Found { .. }) {
+        if *outcome != SearchOutcome::Exhausted || !self.solution_uses_only_searched_actions() {
             return None;
         }
         if let Some(dead_end) =
             self.spec.dead_ends.iter().find(|dead_end| dead_end.when.holds(run.state()))
         {
             return Some(dead_end.say.to_string());
-        }
-        if *outcome != SearchOutcome::Exhausted || !self.solution_uses_only_searched_actions() {
-            return None;
         }
         let reason = match self.deliveries_left_and_limit(run) {
             Some((0, _)) => "You have no deliveries left.",

@@ -117,6 +117,7 @@ fn partition_is_no_dead_end_if_the_task_allows_healing() {
 #[test]
 fn no_dead_end_is_reported_if_the_solution_needs_an_action_that_the_search_never_tries() {
     let task = r#"goal: InFlight("p2a"), allow: [deliver, propose],
+        dead_ends: [(when: Up("L0"), say: "Any mistake.")],
         solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b", "propose L0 1 put k v"]"#;
     let attempt = Attempt::new("elect L0", task, &["deliver L0>A0 p1a"]);
     assert_eq!(attempt.dead_end_reason(), None);
