@@ -243,12 +243,12 @@ impl ContentLibrary {
         format!("{} ({place})", lesson.title)
     }
 
-    /// Returns the newest sandbox run that has any steps or captions, on any branch.
+    /// Returns the newest sandbox run that can be read.
     pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
+        // The placeholder for an unreadable file has no time.
         self.saved_runs
             .iter()
-            .filter(|run| !run.is_experiment)
-            .find(|run| run.action_count > 0 || !run.captions.is_empty())
+            .find(|run| !run.is_experiment && (run.saved_at.is_some() || run.action_count > 0))
     }
 
     pub(super) fn find_run(&self, file_stem: &str) -> Option<&SavedRun> {

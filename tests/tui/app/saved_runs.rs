@@ -162,3 +162,10 @@ fn run_is_listed_without_parsing_its_steps() {
     let by_hand = "Scenario(format: 2,\n    actions: [\"elect L0\"], title: \"Last\")";
     assert_eq!(Scenario::parse_summary_fields("run", by_hand).unwrap().title, "Last");
 }
+
+#[test]
+fn cluster_that_was_set_up_without_taking_a_step_is_resumed() {
+    let mut tui = Tui::home(Vec::new());
+    tui.press("2 o right right enter q 2");
+    assert_eq!(tui.world().cluster().acceptors, 5);
+}

@@ -122,11 +122,8 @@ impl Workspace {
         if original.is_some_and(FreePlay::is_generated) {
             self.autosaver.mark_unsaved();
         }
-        let has_steps = replay.run().step_count_in_all_branches() > 0;
         self.replace(replay);
-        if has_steps {
-            self.autosaver.mark_unsaved();
-        }
+        self.autosaver.mark_unsaved();
     }
 
     pub(super) fn close_all(&mut self) {
