@@ -5,11 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use itertools::{Itertools, chain};
+use itertools::chain;
 
-use crate::engine::narration::{
-    Milestone, ViewOptions, join_with_and, narrate_step, summarize_step,
-};
+use crate::engine::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
 use crate::engine::sim::{Action, Step};
 use crate::engine::syntax::{
     escape_markdown, format_cluster_and_options, format_steps, strip_markdown,
@@ -144,8 +142,7 @@ impl Recording<'_> {
         // to change `Demo` to `Walkthrough`, which has no `stages`, so use a separate page.
         let fields = shows_override.into_iter().collect();
         let narration = narrate_step(&ViewOptions::default(), step);
-        let revealed = chain([narration], Self::describe_chosen(step)).join(" ");
-        question_page + &page(&Self::page_title(last_step), &revealed, fields)
+        question_page + &page(&Self::page_title(last_step), &narration, fields)
     }
 
     /// Returns `true` if the next caption comes one step after `node`, and contains no question.
@@ -154,20 +151,6 @@ impl Recording<'_> {
         next.filter(|&next| self.run.step_number_of(next) == self.run.step_number_of(node) + 1)
             .and_then(|next| self.run.caption_at_node(next))
             .is_some_and(|caption| first_question(caption).is_none())
-    }
-
-    /// Says what is chosen for the highest slot in use after `step`. Returns `None` if no slot is
-    /// in use.
-    fn describe_chosen(step: &Step) -> Option<String> {
-        let history = step.after.history();
-        let slot = history.used_slots().next_back()?;
-        let names: Vec<_> =
-            history.chosen_commands_in_slot(slot).map(|(command, _)| command).collect();
-        Some(match &names[..] {
-            [] => format!("Nothing is chosen for slot {slot} yet."),
-            [only] => format!("{only} is chosen for slot {slot}."),
-            all => format!("{} are chosen for slot {slot}.", join_with_and(all)),
-        })
     }
 
     /// Returns the page's `start` and `kind` fields, which get the run from the end of

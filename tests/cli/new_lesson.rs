@@ -90,7 +90,7 @@ fn question_in_a_caption_is_answered_only_by_the_next_key() {
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
     let mut lesson = Tui::lesson(&lesson);
     lesson.shows("Is it safe?").does_not_show("chosen");
-    lesson.press("space").shows("A is chosen for slot 1.");
+    lesson.press("space").shows("completing a majority").shows("slot 1: A is chosen");
     lesson.does_not_show("Is it safe?");
 }
 
