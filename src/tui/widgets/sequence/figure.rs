@@ -82,7 +82,7 @@ impl<'a> SequenceFigure<'a> {
     /// Fails if the figure would have more than 5,000 rows.
     pub fn new(history: &'a RunHistory<'a>, first_step: u32) -> Result<Self, DiagramTooLong> {
         let step_numbers = first_step..=history.run.step_number();
-        let sending_steps = SendingSteps::new(history, first_step);
+        let sending_steps = SendingSteps::new(history);
         if step_numbers.clone().count() + sending_steps.in_flight.len() > MAX_ROWS {
             return Err(DiagramTooLong);
         }
@@ -232,7 +232,7 @@ struct SendingSteps<'a> {
 
 impl<'a> SendingSteps<'a> {
     /// Scans the run up to its current step. Assumes that copies of a message arrive in order.
-    fn new(history: &RunHistory<'a>, first_step: u32) -> Self {
+    fn new(history: &RunHistory<'a>) -> Self {
         let run = history.run;
         let mut sending_steps_of_copies: BTreeMap<&Envelope, VecDeque<u32>> = BTreeMap::new();
         let initial = run.step_at(1).map_or(run.world(), |step| &step.before.world);
@@ -273,8 +273,7 @@ impl<'a> SendingSteps<'a> {
         let in_flight = sending_steps_of_copies
             .into_iter()
             .filter(|(envelope, _)| history.view.shows_message(envelope))
-            .flat_map(|(envelope, queue)| queue.into_iter().map(move |sent| (sent, envelope)))
-            .filter(|(sent, _)| (*sent).max(1) >= first_step);
+            .flat_map(|(envelope, queue)| queue.into_iter().map(move |sent| (sent, envelope)));
         Self { by_arrival_step, in_flight: in_flight.collect() }
     }
 }
