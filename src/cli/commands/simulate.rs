@@ -82,7 +82,7 @@ struct TimingArgs {
     /// cover a round trip and a few ping intervals
     #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().timeout))]
     timeout_ms: u64,
-    /// Retry policy of a preempted leader
+    /// Retry policy of a preempted leader, unless the file's options make it retry at once
     #[arg(long, value_name = "POLICY", value_parser = back_off_parser())]
     #[arg(default_value_t = TimingSettings::default().back_off)]
     back_off: BackOff,
@@ -100,6 +100,11 @@ fn parse_seconds(text: &str) -> Result<Duration, String> {
         }
         _ => Err(format!("expected seconds from 0 to {max}, such as 10 or 2.5")),
     }
+}
+
+/// Unlike `as_secs_f64`, this gives a number that prints as 5.238 and not as 5.2379999999999995.
+fn seconds(time: Duration) -> f64 {
+    time.as_millis() as f64 / 1_000.0
 }
 
 fn parse_percent(text: &str) -> Result<u8, &'static str> {
@@ -142,7 +147,7 @@ impl Args {
             return Err(message.to_owned());
         }
         if self.seconds.is_some_and(|seconds| seconds < clock.now()) {
-            let length = clock.now().as_secs_f64();
+            let length = seconds(clock.now());
             return Err(format!(
                 "this run takes {length} s already; `--seconds` can only extend it"
             ));
@@ -323,8 +328,8 @@ struct IntervalMeasurements {
 impl IntervalMeasurements {
     fn new(clock: &Clock, interval: Range<Duration>) -> Self {
         Self {
-            from_seconds: interval.start.as_secs_f64(),
-            to_seconds: interval.end.as_secs_f64(),
+            from_seconds: seconds(interval.start),
+            to_seconds: seconds(interval.end),
             measurements: clock.measure(interval).to_list(),
         }
     }
@@ -374,7 +379,7 @@ impl SimulationSummary {
         let mut rows: Vec<_> = self.whole_run.rows().map(format_row).collect();
         for part in &self.parts {
             for (row, (_, value)) in rows.iter_mut().zip(part.rows()) {
-                *row += &format!("{value:>11}");
+                *row += &format!(" {value:>10}");
             }
         }
         let invariants = if self.invariants_hold { "hold" } else { "VIOLATED" };

@@ -67,7 +67,7 @@ impl VerdictWriter<'_> {
 
     fn bug_clause(&self) -> &'static str {
         if self.start.world.context().options.has_bug_or_unsafe_storage() {
-            ", with a bug on"
+            ", with a rule off"
         } else {
             ""
         }
@@ -322,7 +322,7 @@ impl VerdictWriter<'_> {
         let reason = if is_plain_paxos(self.start) {
             "There are too many states to try them all."
         } else if self.start.world.context().options.has_bug_or_unsafe_storage() {
-            "While a bug is on, the search often misses runs, so the state may still be reachable."
+            "While a rule is off, the search often misses runs, so the state may still be reachable."
         } else {
             "It can cover every run only in correct Paxos, without a wiped disk, garbage \
              collection or reconfiguration."

@@ -58,7 +58,7 @@ invariants! {
     LeadersKeepChosen "C2" "leaders_keep_chosen"
         "above a chosen command's ballot leaders propose only that command",
     DecidedIsChosen "D1" "decided_is_chosen"
-        "a decided command was chosen by a majority",
+        "a decided command was chosen by a quorum",
     OneCommandChosen "D2" "one_command_chosen"
         "at most one command is chosen for a slot, and at most one decided",
     DecidedWasRequested "D3" "decided_was_requested"
@@ -68,7 +68,7 @@ invariants! {
     ReportedVotesAreReal "D5" "reported_votes_are_real"
         "a p2b reports a vote only if its acceptor accepted the pvalue",
     LeaderHasMajority "D6" "leader_has_majority"
-        "a majority of acceptors is at or above an active leader's ballot",
+        "a quorum of acceptors is at or above an active leader's ballot",
     BallotsUsedOnce "D7" "ballots_used_once"
         "a leader's ballots are its own, grow, and are used once",
     NoBallotAhead "D8" "no_ballot_ahead"

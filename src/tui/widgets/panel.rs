@@ -100,8 +100,8 @@ pub(super) fn tab_lines(
             Some(metrics) => metrics.lines(),
             None => {
                 let hint = match device {
-                    InputDevice::Keyboard => "Newest first. [t] plots throughput.",
-                    InputDevice::Touch => "Newest first. Timed mode adds a plot.",
+                    InputDevice::Keyboard => "[t] plots throughput.",
+                    InputDevice::Touch => "Timed mode adds a plot.",
                 };
                 let hint = Line::styled(hint, DIM);
                 [cost_table_lines(history, height), vec![hint]].concat()
@@ -451,7 +451,7 @@ pub(super) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Lin
         };
         let mut line = Line::from(Span::styled(name, style));
         pad_to_width(&mut line, 12);
-        line.push_span(format!("{:>9}{delays:>15}", cost.messages));
+        line.push_span(format!("{:>9} {delays:>14}", cost.messages));
         line
     };
     let header = |name: &str| Line::styled(format!("{name:<12} messages message delays"), BOLD);
@@ -516,8 +516,7 @@ impl<'a> TimedRunMetrics<'a> {
 
     /// Returns the measurements without the plot, for screen readers.
     fn lines(&self) -> Vec<Line<'static>> {
-        let policy = ("Back-off", self.clock.settings().back_off.to_string().into());
-        let rows = self.measurement_rows().into_iter().chain([policy]);
+        let rows = self.measurement_rows().into_iter();
         rows.map(|(name, value)| Line::from(format!("{name}: {value}"))).collect()
     }
 

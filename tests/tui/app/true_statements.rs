@@ -4,7 +4,7 @@ use paxoscope::engine::protocol::Cluster;
 use paxoscope::tui::app::Session;
 
 use super::timed_mode::play_for_seconds;
-use crate::common::screen::Tui;
+use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{DrawnScreen, for_each_lesson_frame, sandbox, sandbox_after, slide};
 
 /// Opens the scenario with these RON `fields`.
@@ -229,4 +229,30 @@ fn model_checker_gives_true_reasons() {
 
     let verdict = verdict_on(&mut sandbox(), "reach A0 1 X, A1 2 Y");
     assert!(verdict.contains("In that state, a higher ballot that hears only"), "{verdict}");
+}
+
+#[test]
+fn reset_during_a_duel_says_that_leaders_still_retry_at_once() {
+    sandbox().press("> D z").shows("still retry at once");
+}
+
+#[test]
+fn costs_keep_messages_and_delays_apart_after_a_long_duel() {
+    let mut tui = sandbox();
+    tui.press("D").repeat("space", 60).press("D").repeat("space", 40).repeat("tab", 5);
+    tui.shows("46 6 + 10 election");
+}
+
+#[test]
+fn faq_crashes_the_leader_that_the_slide_shows() {
+    let mut tui = slide(33, 1);
+    tui.press("/").pick("What if the leader crashes now?");
+    assert!(!tui.is_up("L0"));
+}
+
+#[test]
+fn review_asks_the_model_checker_a_question_that_earlier_steps_do_not_affect() {
+    let say = lesson("review").pages.last().unwrap().say.to_string();
+    let question = say.split('`').nth(1).unwrap();
+    sandbox().press("> >").enter(":", question).shows("Yes, in");
 }

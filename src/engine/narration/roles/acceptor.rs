@@ -67,7 +67,7 @@ impl AcceptorStepNarrator<'_> {
     fn describe_repeated_promise(self, ballot: Ballot) -> StepDescription {
         let id = self.id;
         StepDescription {
-            text: format!("{id} has already adopted ballot {ballot} and sends another p1b."),
+            text: format!("{id} has already adopted ballot {ballot} and confirms it in a p1b."),
             summary: format!("{id} confirms ballot {ballot}"),
         }
     }

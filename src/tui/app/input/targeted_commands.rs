@@ -194,7 +194,7 @@ const CUT_LINK: TargetedCommand = TargetedCommand {
     label: "cut link",
     help: "cut a link",
     explanation: "Cuts a message's link, or restores it. The message waits; new ones are lost.",
-    question: "Cut or restore which message's link?",
+    question: "Cut which message's link?",
     targets: Targets::Messages {
         enter_label: "cut or restore its link",
         action: |world, envelope| {

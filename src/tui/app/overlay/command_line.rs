@@ -92,9 +92,7 @@ impl CommandLine {
             LinePurpose::Caption(_) => {
                 "Type or edit the caption of this step. An empty line removes it."
             }
-            LinePurpose::Save(_) => {
-                "Type a name for this run. It is listed under that name in Saved runs, and written to NAME.ron."
-            }
+            LinePurpose::Save(_) => "Type a name for this run. It is written to NAME.ron.",
         }
     }
 

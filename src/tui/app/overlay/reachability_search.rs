@@ -110,8 +110,11 @@ impl ReachabilitySearch {
             return String::new();
         };
         let options = &self.run.world().context().options;
-        let quorums =
-            if options.has_bug_or_unsafe_storage() { ", quorums and bugs" } else { " and quorums" };
+        let quorums = if options.has_bug_or_unsafe_storage() {
+            ", quorums and rules"
+        } else {
+            " and quorums"
+        };
         let mut note =
             format!(" This is from a fresh start, with this cluster's acceptors{quorums}.");
         let has_whole_number_ballots = reach_question.numbering.is_some();

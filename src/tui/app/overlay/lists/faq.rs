@@ -145,10 +145,10 @@ fn current_run_question_entries(scene_input: &SceneInput<'_>) -> Vec<PickerEntry
             .with_keywords(keywords)
     };
     let mut entries = Vec::new();
-    if let Some(leader) = scene_input.run.world().current_leader() {
-        let crash =
-            Action::Crash(Machine::hosting(leader.id.into(), scene_input.run.world().cluster()))
-                .into();
+    let world = scene_input.run.world();
+    let shown = world.cluster().leaders().filter(|&id| scene_input.view.shows_process(id.into()));
+    if let Some(leader) = world.current_leader_among(shown) {
+        let crash = Action::Crash(Machine::hosting(leader.id.into(), world.cluster())).into();
         let preempt = AppCommand::Preempt(leader.id);
         entries.push(try_it_entry("What if the leader crashes now?", "fails dies failover", crash));
         entries.push(try_it_entry(

@@ -9,6 +9,7 @@ use crate::engine::sim::{
     Action, BackOff, Clock, OptionChange, Setup, TimingSettings, next_client_request,
 };
 use crate::engine::timeline::{Plan, RunTree};
+use crate::tui::app::input::targeted_commands::is_duel_on;
 use crate::tui::app::input::{InputError, OptionsMenuValues};
 use crate::tui::app::library::DEFAULT_RUN_TITLE;
 
@@ -108,7 +109,9 @@ pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
 /// Returns the notice after a reset. `location` says where the earlier run can be found.
 pub(crate) fn reset_notice(play: &FreePlay, location: &str) -> String {
     let notice = format!("Started over with the same settings. The earlier run is {location}.");
-    chain([notice], unsafe_settings_reminder(play)).join(" ")
+    let duel = is_duel_on(play.run().world())
+        .then(|| "Preempted leaders still retry at once: <kbd>D</kbd> ends that.".to_owned());
+    chain!([notice], duel, unsafe_settings_reminder(play)).join(" ")
 }
 
 /// Returns the actions that change the protocol options of `play` to `options`.
