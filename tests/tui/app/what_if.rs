@@ -84,8 +84,16 @@ fn check_and_strip_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree)
     let Some((rest, counts)) = caption.split_once(" A takes ") else {
         return caption;
     };
-    // A request, a proposal, a decision and a response, and a round trip per acceptor.
-    let [old, new] = [original, run].map(|run| 4 + 2 * run.world().cluster().acceptors);
+    let [old, new] = [original, run].map(|run| {
+        let cluster = run.world().cluster();
+        match cluster.replicas {
+            // A request, a proposal, a decision and a response, and a round trip per acceptor.
+            1 => 4 + 2 * cluster.acceptors,
+            // On slide 38, each replica gets the decision and responds, A is handed to L0 without
+            // a request, and the p2a to A2 is lost.
+            replicas => 2 * replicas + 2 * cluster.acceptors - u8::from(cluster.acceptors > 2),
+        }
+    });
     assert_eq!(counts, format!("{new} messages instead of {old}."));
     rest
 }
