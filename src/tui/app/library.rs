@@ -243,9 +243,9 @@ impl ContentLibrary {
         format!("{} ({place})", lesson.title)
     }
 
-    /// Returns the newest sandbox run that can be read.
+    /// Returns the newest sandbox run that has steps, or that the program has saved.
     pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
-        // The placeholder for an unreadable file has no time.
+        // That leaves out the placeholder for an unreadable file.
         self.saved_runs
             .iter()
             .find(|run| !run.is_experiment && (run.saved_at.is_some() || run.action_count > 0))
