@@ -233,6 +233,8 @@ test("Tab after Esc goes to the app, so that Space doesn't press a button that i
   const page = await open("#roles/5")
   await press(page, "?", "Escape", "Tab", " ", "End")
   await waitForText(page, "Page 5, skipped")
+  await press(page, "Escape", "Shift+Tab")
+  assert.equal(await page.evaluate(() => document.activeElement.id), "home")
 })
 
 test("phone: a tap that closes the menu does nothing else", async () => {
