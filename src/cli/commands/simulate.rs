@@ -169,7 +169,7 @@ impl Args {
             scenario.options.duplicate_request = OnDuplicateRequest::Answer;
         }
         if let Some(window) = self.window {
-            if !scenario.actions.is_empty() {
+            if !scenario.actions.is_empty() && scenario.timetable.is_empty() {
                 let message =
                     "`--window` can't change the steps that this run has taken; leave it out";
                 return Err(CliError::Usage(message.to_owned()));
