@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use paxoscope::engine::checker::SearchOutcome;
 use paxoscope::engine::syntax::{Lesson, format_action, parse_action};
 use paxoscope::engine::timeline::RunTree;
 use paxoscope::lesson::{FrameKind, Task, lesson_frames};
@@ -103,6 +104,14 @@ fn wasted_delivery_is_a_dead_end_even_if_drops_are_unlimited() {
         attempt.dead_end_reason().as_deref(),
         Some("You don't have enough deliveries left to reach the goal.")
     );
+}
+
+#[test]
+fn authors_dead_end_is_not_reported_if_the_search_gave_up() {
+    let task = r#"goal: Active("L0"), dead_ends: [(when: Up("L0"), say: "Any mistake.")],
+        solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b"]"#;
+    let Attempt { task, run } = Attempt::new("elect L0", task, &[]);
+    assert_eq!(task.dead_end_reason(&run, &SearchOutcome::LimitReached), None);
 }
 
 #[test]

@@ -51,8 +51,8 @@ use parse::LogReader;
 /// # Errors
 ///
 /// Returns the first violation, the first line that is not in the log format, or the I/O error that
-/// interrupted reading. Nothing after that point is read. An otherwise valid log also fails if a
-/// line looks like an event but doesn't start with `{`, for example because of a timestamp.
+/// interrupted reading. Nothing after that point is read. If an earlier line looks like an event
+/// but doesn't start with `{`, for example because of a timestamp, that line is the error instead.
 pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     let mut reader = LogReader::new(input);
     let outcome = check_events(&mut reader);
