@@ -166,7 +166,6 @@ fn run_is_listed_without_parsing_its_steps() {
 #[test]
 fn cluster_that_was_set_up_without_taking_a_step_is_resumed() {
     let mut tui = Tui::home(Vec::new());
-    tui.press("2 o right enter o right enter q 2");
+    tui.press("2 o right right enter q 2");
     assert_eq!(tui.world().cluster().acceptors, 5);
-    assert_eq!(tui.app.workspace().library().saved_runs().len(), 1);
 }

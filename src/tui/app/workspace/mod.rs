@@ -114,19 +114,13 @@ impl Workspace {
         self.push(session);
     }
 
-    /// Replaces the run on screen with its `replay` in another cluster. Both can be reopened
-    /// later, unless the original has no steps.
-    pub(super) fn replace_with_what_if(&mut self, mut replay: Session) {
+    /// Replaces the run on screen with its `replay` in another cluster. Both can be reopened later.
+    pub(super) fn replace_with_what_if(&mut self, replay: Session) {
         // An unchanged run is normally not saved, because it is in a file or a lesson already. A
         // generated run, such as one that the model checker found, is in neither, so force a save.
         let original = self.sessions.last().and_then(Session::free_play);
         if original.is_some_and(FreePlay::is_generated) {
             self.autosaver.mark_unsaved();
-        }
-        // Someone who tries several clusters before the first step needs only the last one saved.
-        let empty = self.sessions.last().filter(|old| old.run().step_count_in_all_branches() == 0);
-        if let Some(file) = empty.and_then(Session::file) {
-            replay.set_file(file.clone());
         }
         self.replace(replay);
         self.autosaver.mark_unsaved();
