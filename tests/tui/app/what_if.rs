@@ -90,8 +90,8 @@ fn check_and_strip_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree)
             // A request, a proposal, a decision and a response, and a round trip per acceptor.
             1 => 4 + 2 * cluster.acceptors,
             // On slide 38, each replica gets the decision and responds, A is handed to L0 without
-            // a request, and the p2a to A2 is lost.
-            replicas => 2 * replicas + 2 * cluster.acceptors - u8::from(cluster.acceptors > 2),
+            // a request, and its p2a reaches only a bare majority.
+            replicas => 2 * replicas + cluster.acceptors + (cluster.acceptors / 2 + 1),
         }
     });
     assert_eq!(counts, format!("{new} messages instead of {old}."));
