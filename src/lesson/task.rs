@@ -80,6 +80,17 @@ impl Task {
         Ok(())
     }
 
+    /// Returns `true` if the task allows actions of `kind`, and `run` hasn't used them up.
+    pub fn allows_kind(&self, run: &RunTree, kind: ActionKind) -> bool {
+        self.spec.check_kind_allowed(kind, &self.action_kinds_so_far(run)).is_ok()
+    }
+
+    /// Returns the reason to refuse something that no task allows, such as autoplay or a caption.
+    /// It lists the kinds of action that this task does allow.
+    pub fn refusal_of_other_moves(&self) -> ActionNotAllowed {
+        self.spec.refusal_of_other_moves()
+    }
+
     /// Returns the number of deliveries left and the limit, or `None` if there is no limit.
     pub fn deliveries_left_and_limit(&self, run: &RunTree) -> Option<(usize, usize)> {
         let left = self.spec.uses_left(ActionKind::Deliver, &self.action_kinds_so_far(run));

@@ -72,20 +72,33 @@ impl TaskSpec {
         action: &Action,
         kinds_so_far: &[ActionKind],
     ) -> Result<(), ActionNotAllowed> {
-        if kinds_so_far.len() >= MAX_TASK_STEPS {
-            return Err(ActionNotAllowed::TooManySteps);
-        }
         if matches!(action, Action::StartElectionWith(_)) {
             return Err(ActionNotAllowed::ExplicitBallot);
         }
-        let kind = action.kind();
+        self.check_kind_allowed(action.kind(), kinds_so_far)
+    }
+
+    /// Like [`Self::check_allowed`], for some action of `kind`.
+    pub(super) fn check_kind_allowed(
+        &self,
+        kind: ActionKind,
+        kinds_so_far: &[ActionKind],
+    ) -> Result<(), ActionNotAllowed> {
+        if kinds_so_far.len() >= MAX_TASK_STEPS {
+            return Err(ActionNotAllowed::TooManySteps);
+        }
         if !self.allow.contains(&kind) {
-            return Err(ActionNotAllowed::KindNotAmong(self.allow.iter().copied().collect()));
+            return Err(self.refusal_of_other_moves());
         }
         match (self.limit(kind), self.uses_left(kind, kinds_so_far)) {
             (Some(limit), Some(0)) => Err(ActionNotAllowed::LimitReached { kind, limit }),
             _ => Ok(()),
         }
+    }
+
+    /// Returns the error that lists the allowed kinds of action.
+    pub(super) fn refusal_of_other_moves(&self) -> ActionNotAllowed {
+        ActionNotAllowed::KindNotAmong(self.allow.iter().copied().collect())
     }
 }
 

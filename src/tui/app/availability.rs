@@ -26,6 +26,15 @@ pub(super) fn check_available(
         }
         (_, Err(_)) if works_on_home_screen(command) => Ok(()),
         (_, Err(no_run)) => Err(no_run),
+        // A key that asks for a target is refused only once it has one. If `d` were refused here,
+        // the `2` of `d 2` would deliver that message.
+        (
+            AppCommand::Open(Menu::Caption)
+            | AppCommand::ReplayWithoutBug
+            | AppCommand::ToggleDuel
+            | AppCommand::StartRivalCommands,
+            Ok(session),
+        ) if session.has_open_task() => session.check_may_experiment(),
         // These need two leaders, so they add one if a lesson's page has only one.
         (AppCommand::ToggleDuel | AppCommand::StartRivalCommands, Ok(session)) => session
             .read_as_free_play(|play| {
@@ -109,7 +118,7 @@ pub(super) fn unsafe_setting_to_demonstrate(
     workspace: &Workspace,
 ) -> Result<UnsafeSetting, InputError> {
     let session = workspace.session()?;
-    // The user may have opened this experiment from an unfinished question or task, so look at
+    // The user may have opened this experiment from an unanswered question, so look at
     // every open session.
     let has_open_exercise =
         workspace.sessions().iter().filter_map(Session::frame).any(|frame| frame.is_exercise());
@@ -136,7 +145,7 @@ pub(super) fn current_options(
 ) -> Result<OptionsMenuValues, InputError> {
     let session = workspace.session()?;
     if session.has_open_task() {
-        return Err(InputError::RulesAreFixedInTask);
+        return Err(InputError::OptionsInTask);
     }
     Ok(session.read_as_free_play(|play| options::menu_values(play, shows_outcome)))
 }

@@ -300,7 +300,7 @@ impl App {
             OpenLesson(lesson) => return open::resumed_lesson(workspace, &lesson, Workspace::push),
             NextLesson(next) => return open::resumed_lesson(workspace, &next, Workspace::replace),
             OpenLessonAtStart(lesson) => return open::lesson_at_start(workspace, &lesson),
-            OpenFaqEntry(lesson, page) => workspace.push(Session::faq_entry(&lesson, page)?),
+            OpenFaqEntry(lesson, page) => return open::faq_entry(workspace, &lesson, page),
             StartOver => workspace.session_mut()?.start_lesson_over(),
 
             SaveAs { name, may_replace } => {
@@ -472,8 +472,9 @@ impl App {
             return self.open_saved_run(name, text, false);
         }
         self.handle_input(|app| {
-            let session = app.workspace.load_lesson(name, text)?;
-            Ok(app.close_all_and_open(session))
+            let (session, warning) = app.workspace.load_lesson(name, text)?;
+            let follow_up = app.close_all_and_open(session);
+            Ok(warning.map_or(follow_up, FollowUp::Notice))
         })
     }
 

@@ -23,7 +23,7 @@ pub(super) struct Disclosure {
 /// What the screen must not give away, because a student has yet to find it out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Spoiler {
-    /// The solution of a task, which the outcome of a step or the model checker could give away.
+    /// The solution of a task, which the model checker could give away.
     Solution,
     /// The answer to a question, which even marking a rejection or a quorum could give away.
     Answer,
@@ -66,7 +66,7 @@ impl Disclosure {
             },
             ScreenKind::Task { shows_hint_or_mistake, .. } => Self {
                 detail,
-                spoiler: (!shows_hint_or_mistake).then_some(Spoiler::Solution),
+                spoiler: Some(Spoiler::Solution),
                 shows_outcome: shows_hint_or_mistake,
                 shows_progress: false,
                 shows_notes: shows_hint_or_mistake && detail == DetailLevel::Full,

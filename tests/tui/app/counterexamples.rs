@@ -95,10 +95,11 @@ fn run_saved_under_the_title_of_a_counterexample_is_not_treated_as_a_counterexam
 }
 
 #[test]
-fn counterexample_is_unavailable_during_a_task_even_in_a_copy_of_its_run() {
+fn counterexample_is_unavailable_during_an_exercise_even_in_a_copy_of_its_run() {
     let mut tui = Tui::lesson(&lesson("common-bugs"));
     tui.press_until(">", 10, Tui::is_in_task);
     tui.press("B").shows("could give away");
+    tui.press_until(">", 10, |tui| tui.frame().is_awaiting_answer());
     tui.enter(":", "option bugs +amnesia");
     assert!(tui.is_in_experiment());
     tui.does_not_show("Press B").does_not_show("[B]");

@@ -216,7 +216,8 @@ fn digit_on_any_page_shows_the_digits_or_says_why_not() {
         let last_action = tui.run_tree().last_action().cloned();
         if !tui.press("9").is_in_experiment() {
             let notice = tui.app.notice().unwrap();
-            assert!(notice.contains("No message") || notice.contains("No choice"), "{notice}");
+            let reasons = ["No message", "No choice", "finished this task"];
+            assert!(reasons.iter().any(|reason| notice.contains(reason)), "{notice}");
             return;
         }
         assert_eq!(tui.run_tree().last_action(), last_action.as_ref());

@@ -62,9 +62,9 @@ fn header_reports_a_duel_for_as_long_as_it_lasts() {
 }
 
 #[test]
-fn experiment_on_an_open_task_has_no_verdict_on_progress() {
+fn experiment_on_an_open_question_has_no_verdict_on_progress() {
     let mut tui = Tui::lesson(&lesson("dueling-leaders"));
-    assert!(tui.enter("j", "2").is_in_task());
+    tui.press_until(">", 10, |tui| tui.frame().is_awaiting_answer());
     tui.does_not_show("can decide").press("c A 0 c A 1").does_not_show("stuck");
     tui.press("q q").click_on("Saved runs").press("enter").does_not_show("stuck");
     assert!(tui.is_in_experiment());

@@ -8,7 +8,7 @@ use paxoscope::engine::syntax::Scenario;
 use paxoscope::tui::app::{ContentLibrary, Effect, SaveData};
 
 use crate::common::screen::{Tui, lesson};
-use crate::tui::fixtures::{DrawnScreen, TASK_PAGE, sample_page};
+use crate::tui::fixtures::{DrawnScreen, QUESTION_PAGE, sample_page};
 
 fn slide(number: usize) -> Tui {
     let mut tui = Tui::lesson(&lesson("slides"));
@@ -37,7 +37,7 @@ fn screen_body(tui: &Tui) -> Vec<String> {
 
 #[test]
 fn reopened_experiment_has_the_picture_that_it_was_left_with() {
-    for mut tui in [slide(12), slide(24), sample_page(TASK_PAGE)] {
+    for mut tui in [slide(12), slide(24), sample_page(QUESTION_PAGE)] {
         let before_closing = screen_body(tui.press("c A 0"));
         assert!(tui.is_in_experiment());
         assert_eq!(screen_body(reopen_newest(&mut tui)), before_closing);

@@ -1,12 +1,16 @@
 //! A lesson's *tasks*, in which the student picks steps to reach a goal.
 //!
 //! A digit delivers the message with that number, `H` asks for a hint, and Page Down takes a step
-//! of the solution. In a *dead end*, the goal is out of reach. An action that the task forbids runs
-//! in an *experiment*, a copy of the run.
+//! of the solution. In a *dead end*, the goal is out of reach. On other pages, a fault opens an
+//! *experiment*, a copy of the run. In a task, a move counts or is refused.
+
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::tui::app::{AppCommand, Key, Menu, Session};
 
 use crate::common::screen::{Tui, lesson};
 
-use crate::tui::fixtures::{TASK_PAGE, sample_page};
+use crate::scaled_case_count;
+use crate::tui::fixtures::{TASK_PAGE, lessons_to_page_through, sample_page};
 
 const DELIVER_ONLY: &str = "allow: [deliver],";
 
@@ -32,6 +36,7 @@ fn space_requires_a_selected_message() {
 fn model_checker_does_not_give_a_task_away() {
     let mut tui = race("");
     tui.enter(":", "reach A0 0.0 A").shows("give away");
+    tui.press("H").enter(":", "reach A0 0.0 A").shows("give away");
     assert!(tui.is_in_task());
 }
 
@@ -73,7 +78,21 @@ fn move_is_no_mistake_if_an_action_that_the_solution_does_not_use_can_repair_it(
 fn hint_undoes_a_mistake_so_that_it_can_be_followed() {
     let mut tui = race(DELIVER_ONLY);
     tui.press("4").shows("MISTAKE").press("H").does_not_show("MISTAKE").shows("L0 goes first.");
+    tui.shows("Your mistake has been undone.");
     tui.press("1").shows("✓ SOLVED");
+    race(DELIVER_ONLY).press("5 H").does_not_show("undone");
+}
+
+#[test]
+fn showing_a_step_says_so_if_it_starts_the_task_over() {
+    // No search tries `propose`, so the only known solution is the author's, from the start.
+    let mut tui = Tui::pages(
+        r#"Page(title: "T", say: "S", setup: ["elect L0"], kind: Task(
+            goal: Proposal("L0", 1, _), allow: [deliver, propose], hints: ["H"],
+            solution: ["propose L0 1 A"]))"#,
+    );
+    tui.press("1 page-down").shows("started over");
+    assert_eq!(tui.step_number(), 1);
 }
 
 #[test]
@@ -95,15 +114,110 @@ fn promise_that_reports_the_chosen_command_gets_the_authors_explanation() {
 }
 
 #[test]
-fn forbidden_action_runs_in_an_experiment() {
-    for keys in ["c A 0", "d 2", "x 2", "n A 0 enter", "e 1", "p 0"] {
+fn forbidden_move_is_refused_with_the_reason() {
+    for keys in ["c A 0", "c L 0", "d 2", "x 2", "n A 0 enter", "e 1", "p 0", "t", "g", "C", "D"] {
         let mut tui = race(DELIVER_ONLY);
         let task = tui.press("3").text();
-        tui.press(keys);
-        assert!(tui.is_in_experiment(), "{keys}");
-        assert_eq!(tui.press("space q").text(), task, "{keys}");
-        assert_eq!(tui.press(keys).press("left").text(), task, "{keys}");
+        tui.press(keys).shows("This task allows only `deliver`.");
+        assert_eq!(tui.press("esc").text(), task, "{keys}");
     }
+}
+
+#[test]
+fn no_key_opens_an_experiment_in_an_unsolved_task() {
+    const MOVES: [&str; 16] = [
+        "1", "2", "3", "4", "5", "6", "t", "g", "v", "D", "F", "B", "h", "H", "s enter", "! enter",
+    ];
+    const KEYS_WITH_A_TARGET: [&str; 13] =
+        ["c", "r", "p", "e", "d", "x", "n", "C", "f w", "f l", "f y", "f u", "f X"];
+    const TARGETS: [&str; 4] = ["enter", "down enter", "up enter", "1 enter"];
+    let mut rng = Rng::new(0);
+    for lesson in lessons_to_page_through() {
+        let tasks = lesson.shown_pages().filter(|(_, page)| page.task().is_some());
+        let mut tui = Tui::home(Vec::new());
+        for (number, _) in tasks {
+            let mut session = Session::lesson(&lesson).unwrap();
+            session.go_to_page(number);
+            _ = tui.app.open(session);
+            for _ in 0..scaled_case_count(100) {
+                let keys = match rng.pick(&[true, false]).unwrap() {
+                    true => (*rng.pick(&MOVES).unwrap()).to_owned(),
+                    false => [rng.pick(&KEYS_WITH_A_TARGET), rng.pick(&TARGETS)]
+                        .map(|keys| *keys.unwrap())
+                        .join(" "),
+                };
+                for key in keys.split(' ') {
+                    if !tui.is_in_task() {
+                        break;
+                    }
+                    // `Tui::press` would wait for the search that checks whether the task is still
+                    // solvable.
+                    _ = tui.app.handle_key(key.parse().unwrap());
+                    assert_eq!(tui.session_count(), 1, "{}/{number}: {keys}", lesson.id);
+                }
+                _ = tui.app.handle_key(Key::Esc);
+            }
+        }
+    }
+}
+
+#[test]
+fn digit_on_a_solved_task_only_says_how_to_go_on_but_a_fault_opens_an_experiment() {
+    let mut tui = race(DELIVER_ONLY);
+    tui.press("1 2").shows("✓ SOLVED").shows("You have finished this task.");
+    assert!(tui.press("c A 0").is_in_experiment());
+}
+
+#[test]
+fn line_that_delivers_several_messages_is_refused() {
+    let mut tui = race(DELIVER_ONLY);
+    tui.enter(":", "deliver all").shows("one message at a time");
+    assert!(tui.is_in_task() && tui.step_number() == 2);
+}
+
+#[test]
+fn partition_counts_as_a_move_and_can_be_healed_by_key() {
+    let mut tui = race("allow: [deliver, partition, heal],");
+    tui.resize(80, 24).press("n A 0 enter").shows("[n] partition").shows("[h] heal");
+    assert!(tui.is_in_task() && tui.step_number() == 3);
+    tui.press("h 1").shows("✓ SOLVED");
+}
+
+#[test]
+fn every_allowed_action_that_has_a_key_is_offered() {
+    for (kind, key) in [
+        ("crash", 'c'),
+        ("wipe", 'w'),
+        ("slow", 'l'),
+        ("resend", 'y'),
+        ("elect", 'e'),
+        ("drop", 'd'),
+        ("duplicate", 'u'),
+        ("partition", 'n'),
+        ("submit", 's'),
+        ("option", '!'),
+    ] {
+        let offer = format!("[{key}]");
+        race(DELIVER_ONLY).does_not_show(&offer);
+        race(&format!("allow: [deliver, {kind}],")).resize(80, 24).shows(&offer);
+    }
+}
+
+#[test]
+fn key_that_is_used_up_is_no_longer_offered() {
+    let mut tui = race("allow: [deliver, submit], limits: {submit: 1},");
+    tui.press("s enter");
+    assert!(tui.app.key_hints().iter().all(|hint| hint.command != AppCommand::Open(Menu::Submit)));
+    tui.press("s enter").shows("`submit` only once");
+}
+
+#[test]
+fn digits_are_not_offered_in_a_task_without_deliveries() {
+    let mut tui = Tui::pages(
+        r#"Page(title: "T", say: "S", setup: ["elect L0"], kind: Task(
+            goal: Not(Up("A0")), allow: [crash], hints: ["H"], solution: ["crash A0"]))"#,
+    );
+    tui.does_not_show("[1-9]").press("1").shows("This task allows only `crash`.");
 }
 
 #[test]
@@ -114,9 +228,8 @@ fn every_action_on_one_command_line_counts_toward_the_limits() {
     assert!(tui.is_in_task());
 
     let mut tui = race(rules);
-    tui.apply("elect L1; elect L1; elect L1");
-    assert!(tui.is_in_experiment());
-    assert_eq!(tui.press("q").step_number(), 2);
+    tui.enter(":", "elect L1; elect L1; elect L1").shows("`elect` only 2 times");
+    assert!(tui.is_in_task() && tui.step_number() == 2);
 }
 
 #[test]
@@ -135,12 +248,12 @@ fn attempt_survives_leaving_the_page() {
 }
 
 #[test]
-fn experiment_does_not_replace_the_saved_attempt() {
+fn experiment_does_not_replace_the_saved_solution() {
     let mut tui = race(DELIVER_ONLY);
-    let attempts = tui.press("5").saved_progress().attempts;
-    assert_eq!(attempts["Race"].len(), 1);
+    let solutions = tui.press("5 1").saved_progress().solutions;
+    assert_eq!(solutions["Race"].len(), 2);
     tui.press("c A 0").shows("CRASHED").press("q");
-    assert_eq!(tui.saved_progress().attempts, attempts);
+    assert_eq!(tui.saved_progress().solutions, solutions);
 }
 
 #[test]
@@ -170,13 +283,11 @@ fn page_down_recovers_from_a_dead_end() {
 
 #[test]
 fn outcomes_are_hidden_until_the_first_hint() {
-    let shows_outcomes = |tui: &Tui| tui.scene().history.spoiler.is_none();
     let mut tui = race(DELIVER_ONLY);
     tui.press("down").does_not_show("adopt");
-    assert!(!shows_outcomes(&tui));
     tui.press("H").shows("L0 goes first.");
-    assert!(shows_outcomes(&tui));
-    tui.shows("[H/PgDn] show a step").press("H").shows("✓ SOLVED");
+    tui.shows("[H/PgDn] show a step").press("down").shows("adopt");
+    tui.press("H").shows("✓ SOLVED");
 }
 
 #[test]

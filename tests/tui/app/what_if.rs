@@ -425,7 +425,7 @@ fn what_if_draws_all_acceptors_even_if_its_page_omits_some() {
 #[test]
 fn options_cannot_be_opened_in_a_task() {
     let mut tui = sample_page(TASK_PAGE);
-    tui.press("o").shows("The rules are fixed");
+    tui.press("o").shows("can't be opened in a task");
     assert!(tui.app.overlay().is_none());
 }
 

@@ -87,14 +87,13 @@ fn open_question_or_task_does_not_reveal_an_outdated_leader_even_after_a_fault()
     let page =
         |rest: &str| Tui::pages(&format!(r#"Page(title: "T", setup: ["{TAKEOVER}"], {rest})"#));
     assert!(!has_filled_title(&page(r#"say: "Look.""#), "L0"));
-    for rest in [format!("kind: {question}"), format!(r#"say: "Go.", kind: {task}"#)] {
-        let mut tui = page(&rest);
-        assert!(has_filled_title(&tui, "L0"), "{}", tui.text());
-        assert!(tui.press("c R 0").is_in_experiment());
-        assert!(has_filled_title(&tui, "L0"), "{}", tui.text());
-        for keys in ["s enter", "> > > >", "e L 0", ">", ">", ">"] {
-            tui.press(keys);
-            tui.does_not_show("thinks").does_not_show("old leader");
-        }
+    assert!(has_filled_title(&page(&format!(r#"say: "Go.", kind: {task}"#)), "L0"));
+    let mut tui = page(&format!("kind: {question}"));
+    assert!(has_filled_title(&tui, "L0"), "{}", tui.text());
+    assert!(tui.press("c R 0").is_in_experiment());
+    assert!(has_filled_title(&tui, "L0"), "{}", tui.text());
+    for keys in ["s enter", "> > > >", "e L 0", ">", ">", ">"] {
+        tui.press(keys);
+        tui.does_not_show("thinks").does_not_show("old leader");
     }
 }

@@ -1,8 +1,8 @@
 //! The app commands by which the user changes the course of a run: deliveries, faults and
 //! takeovers.
 //!
-//! In a lesson, they act on a copy of the page's run, called an *experiment*. The exception is a
-//! page with a task, which the student solves by changing the page's own run.
+//! In a lesson, they act on a copy of the page's run, called an *experiment*. The exception is an
+//! open task, where a move either changes the page's own run or is refused.
 
 use std::collections::BTreeSet;
 
@@ -49,12 +49,11 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> UpdateResult {
     Ok(FollowUp::notice("Now press a message's number to deliver it, or select it with ↑ and ↓."))
 }
 
-/// Applies `actions` to the open task if the task allows them. Otherwise applies them to the
-/// sandbox or an experiment.
+/// Applies `actions` to the open task, the sandbox or an experiment.
 pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> UpdateResult {
     let injects_bug = actions.iter().any(|action| action.injected_bug().is_some());
     let session = workspace.session_mut()?;
-    if session.guide().is_some_and(|guide| guide.task_allows_together(&actions)) {
+    if session.has_open_task() {
         session.apply_in_task(actions)?;
     } else if actions.iter().any(is_leader_crash) {
         return workspace.change_run_with_rival(|play| apply_at_once(play, actions));
@@ -104,6 +103,11 @@ pub(crate) fn start_rival_commands(play: &mut FreePlay) -> UpdateResult {
 
 /// Cuts `side` off from the rest of the cluster.
 pub(crate) fn isolate(workspace: &mut Workspace, side: &BTreeSet<Machine>) -> UpdateResult {
+    let session = workspace.session()?;
+    if session.has_open_task() {
+        let partition = isolation_action(session.run().world(), side)?;
+        return apply(workspace, vec![partition]);
+    }
     let cut_off = |play: &mut FreePlay| {
         let partition = isolation_action(play.run().world(), side)?;
         apply_at_once(play, vec![partition])

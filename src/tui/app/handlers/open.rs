@@ -31,6 +31,18 @@ pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -
     Ok(follow_up)
 }
 
+/// Opens `page` (from 1) of `lesson` on its own. Nothing that the user does there is saved.
+pub(crate) fn faq_entry(
+    workspace: &mut Workspace,
+    lesson: &Arc<Lesson>,
+    page: usize,
+) -> UpdateResult {
+    workspace.push(Session::faq_entry(lesson, page)?);
+    let is_exercise = lesson.exercises().any(|(number, _)| number == page);
+    let notice = "This page is open for reading. What you do here doesn't count in your result.";
+    Ok(FollowUp::notice_if(is_exercise, notice))
+}
+
 /// Replaces the run with a new one that has the same settings. This is the reset for a run that
 /// can't simply be rewound, such as one that has used half of its size limit.
 pub(crate) fn fresh_run(workspace: &mut Workspace) -> UpdateResult {

@@ -127,15 +127,19 @@ pub(crate) enum InputError {
     NothingToDeliver,
     #[error("Pick a message first: type its digit, or select it with the arrows.")]
     NoMessageSelected,
-    #[error("The rules are fixed during this task.")]
-    RulesAreFixedInTask,
+    #[error("In a task, move one message at a time.")]
+    SeveralMessagesInTask,
+    #[error("You have finished this task. Press <kbd>Space</kbd> to go on.")]
+    TaskIsFinished,
+    #[error("The options can't be opened in a task. Solve or skip it first.")]
+    OptionsInTask,
     #[error("This page doesn't list the bugs that are on. Try that in the sandbox.")]
     WouldRevealHiddenBug,
     #[error("The model checker could give away the answer. Finish this question or task first.")]
     SearchWouldSpoil,
     #[error("A counterexample could give away an answer here. Try it in the sandbox.")]
     CounterexampleWouldSpoil,
-    #[error("{}", format_as_sentence(.0))]
+    #[error("{}", describe_refusal_in_task(.0))]
     NotAllowedInTask(#[from] ActionNotAllowed),
 
     // Files.
@@ -158,6 +162,16 @@ impl InputError {
 fn describe_command(command: &AppCommand) -> String {
     let describe = |binding: &KeyBinding| format!("[{}] {}", binding.key_text(), binding.label);
     command.binding().map_or_else(|| "That".to_owned(), describe)
+}
+
+fn describe_refusal_in_task(reason: &ActionNotAllowed) -> String {
+    let sentence = format_as_sentence(reason);
+    match reason {
+        ActionNotAllowed::KindNotAmong(_) => sentence + " To experiment, solve or skip it first.",
+        ActionNotAllowed::TooManySteps
+        | ActionNotAllowed::ExplicitBallot
+        | ActionNotAllowed::LimitReached { .. } => sentence,
+    }
 }
 
 /// Capitalizes the message of `error`, and ends it with a period.

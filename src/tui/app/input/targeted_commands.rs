@@ -187,7 +187,7 @@ const DUPLICATE: TargetedCommand = TargetedCommand {
     },
 };
 
-const CUT_LINK: TargetedCommand = TargetedCommand {
+pub(crate) const CUT_LINK: TargetedCommand = TargetedCommand {
     key: 'x',
     scope: KeyScope::Screen,
     group: KeyGroup::Messages,
@@ -203,7 +203,7 @@ const CUT_LINK: TargetedCommand = TargetedCommand {
     },
 };
 
-const CUT_ONE_WAY: TargetedCommand = TargetedCommand {
+pub(crate) const CUT_ONE_WAY: TargetedCommand = TargetedCommand {
     key: 'X',
     scope: KeyScope::FaultMenu,
     label: "one way",

@@ -5,10 +5,12 @@
 //! [1-2] answer  [PgDn] show the answer  [←] back  [f] faults  [?] help  [q] home
 //! ```
 
-use crate::engine::sim::Action;
+use crate::engine::sim::{Action, ActionKind};
 use crate::engine::syntax::LessonTrack;
-use crate::lesson::FrameKind;
-use crate::tui::app::input::targeted_commands::{CRASH, PREEMPT, TARGETED_COMMANDS};
+use crate::lesson::{FrameKind, Task};
+use crate::tui::app::input::targeted_commands::{
+    CRASH, CUT_LINK, CUT_ONE_WAY, PREEMPT, TARGETED_COMMANDS,
+};
 use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move, TargetedCommand, Targets};
 use crate::tui::app::session::guide::{AfterLastFrame, ChoiceState, Guide};
 use crate::tui::scene::{SceneInput, displayed_messages};
@@ -16,7 +18,7 @@ use crate::tui::scene::{SceneInput, displayed_messages};
 pub(crate) fn lesson_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     let frame = guide.frame();
     let mut hints = match &frame.kind {
-        FrameKind::Task(_) => return task_hints(guide, scene_input),
+        FrameKind::Task(task) => return task_hints(task, guide, scene_input),
         FrameKind::StudentResult => return result_hints(guide, scene_input),
         FrameKind::Question(choices) => question_hints(guide.choice_state(), choices.len()),
         FrameKind::Answer(choices) => {
@@ -90,34 +92,42 @@ fn question_hints(choice_state: ChoiceState, choice_count: usize) -> Vec<KeyHint
 /// Returns the keys for the summary of the student's results at the end of a lesson.
 fn result_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     let count = guide.frame().lesson.exercises().count();
-    let step = if guide.is_result_row_selected() {
-        KeyHint::labeled(Move::Step, "go there")
-    } else {
-        step_hint(guide, scene_input)
+    let mut hints = match guide.after_last_frame() {
+        _ if guide.is_result_row_selected() => vec![KeyHint::labeled(Move::Step, "go there")],
+        AfterLastFrame::Stay => Vec::new(),
+        AfterLastFrame::OpenNextLesson(_) | AfterLastFrame::CloseSession => {
+            vec![step_hint(guide, scene_input)]
+        }
     };
-    vec![
-        step,
+    hints.extend([
         KeyHint::for_digit_range(count.min(9), "revisit"),
         KeyHint::labeled(Move::Reset, "start over"),
         KeyHint::new(Move::Up),
         back_hint(guide),
-    ]
+    ]);
+    hints
 }
 
-fn task_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
+fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     let step = |label| KeyHint::labeled(Move::Step, label);
     let can_deliver = displayed_messages(scene_input.run, scene_input.view)
         .any(|message| !scene_input.run.world().is_held(message));
-    let digits = KeyHint::new(Move::Digit(1)).available_if(can_deliver);
     let mut hints = match scene_input.next_message() {
         Some(_) => vec![step("deliver")],
-        None if guide.mistake().is_some() => vec![step("undo the mistake"), digits],
-        None => vec![digits],
+        None if guide.mistake().is_some() => vec![step("undo the mistake")],
+        None => Vec::new(),
     };
-    let allowed = TARGETED_COMMANDS
-        .iter()
-        .filter(|targeted_command| is_allowed_in_task(targeted_command, guide, scene_input));
-    hints.extend(allowed.map(|targeted_command| KeyHint::new(Menu::Target(targeted_command))));
+    if scene_input.next_message().is_none()
+        && task.allows_kind(scene_input.run, ActionKind::Deliver)
+    {
+        hints.push(KeyHint::new(Move::Digit(1)).available_if(can_deliver));
+    }
+    // A partition has three keys. Two of them go last, so that they don't push the keys of other
+    // actions off a narrow screen.
+    let link_cuts = [&CUT_LINK, &CUT_ONE_WAY].map(|cut| AppCommand::Open(Menu::Target(cut)));
+    let (link_cuts, other_moves): (Vec<_>, Vec<_>) =
+        allowed_moves(task, scene_input).partition(|hint| link_cuts.contains(&hint.command));
+    hints.extend(other_moves);
     // With a message selected, Page Down delivers it.
     let page_down_reveals = scene_input.next_message().is_none();
     let reveal = |movement| KeyHint::labeled(movement, "show a step");
@@ -133,18 +143,36 @@ fn task_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     }
     hints.push(KeyHint::new(Move::Reset).available_if(guide.has_steps_in_task()));
     hints.push(KeyHint::new(Move::Up).available_if(can_deliver));
+    hints.extend(link_cuts);
     hints
 }
 
-/// Returns `true` if the open task currently allows `targeted_command` on some target.
+/// Returns the keys of the actions that `task` allows now, other than deliveries.
+fn allowed_moves(task: &Task, scene_input: &SceneInput<'_>) -> impl Iterator<Item = KeyHint> {
+    let with_target = TARGETED_COMMANDS
+        .iter()
+        .filter(|targeted_command| is_allowed_in_task(targeted_command, task, scene_input))
+        .map(|targeted_command| Menu::Target(targeted_command).into());
+    let without_target = [
+        (ActionKind::Heal, AppCommand::Heal),
+        (ActionKind::Submit, Menu::Submit.into()),
+        (ActionKind::Option, Menu::Bugs.into()),
+    ]
+    .into_iter()
+    .filter(|(kind, _)| task.allows_kind(scene_input.run, *kind))
+    .map(|(_, command)| command);
+    with_target.chain(without_target).map(KeyHint::new)
+}
+
+/// Returns `true` if `task` currently allows `targeted_command` on some target.
 fn is_allowed_in_task(
     targeted_command: &TargetedCommand,
-    guide: &Guide,
+    task: &Task,
     scene_input: &SceneInput<'_>,
 ) -> bool {
     let world = scene_input.run.world();
     let is_allowed = |command| match command {
-        Ok(AppCommand::Apply(actions)) => guide.task_allows_together(&actions),
+        Ok(AppCommand::Apply(actions)) => task.check_allowed(scene_input.run, &actions).is_ok(),
         _ => false,
     };
     match &targeted_command.targets {
@@ -154,6 +182,6 @@ fn is_allowed_in_task(
             .any(|node| is_allowed((targets.command_for)(world, node))),
         Targets::Messages { action, .. } => displayed_messages(scene_input.run, scene_input.view)
             .any(|message| is_allowed(action(world, message.clone()).map(AppCommand::from))),
-        Targets::PartitionSide => false,
+        Targets::PartitionSide => task.allows_kind(scene_input.run, ActionKind::Partition),
     }
 }

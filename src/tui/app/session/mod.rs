@@ -260,6 +260,15 @@ impl Session {
         self.frame().is_some_and(|frame| frame.task().is_some())
     }
 
+    /// Checks that no task is open. A student who strayed from a task into an experiment could
+    /// reach the goal there, and it wouldn't count.
+    pub(super) fn check_may_experiment(&self) -> Result<(), InputError> {
+        match self.frame().and_then(LessonFrame::task) {
+            Some(task) => Err(task.refusal_of_other_moves().into()),
+            None => Ok(()),
+        }
+    }
+
     /// Returns `true` if the user picks the steps, as in free play and in a task.
     pub fn is_interactive(&self) -> bool {
         self.guide().is_none() || self.has_open_task()
@@ -349,7 +358,7 @@ impl Session {
         }
         Ok(match &self.mode {
             Mode::FreePlay(play) => navigation::command_for_move(play, movement, has_session_below),
-            Mode::Guided(guide) => guide.command_for_move(movement),
+            Mode::Guided(guide) => guide.command_for_move(movement)?,
         })
     }
 
@@ -389,7 +398,7 @@ impl Session {
         }
         match &mut self.mode {
             Mode::FreePlay(play) => navigation::handle_move(play, movement),
-            Mode::Guided(guide) => guide.handle_move(movement, animates_plots).map(|()| None),
+            Mode::Guided(guide) => guide.handle_move(movement, animates_plots),
         }
     }
 

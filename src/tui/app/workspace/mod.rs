@@ -133,12 +133,13 @@ impl Workspace {
 
     /// Applies `change` to the run on screen. On a lesson's page, forks an experiment and applies
     /// it there instead. The experiment opens only if `change` succeeds. Its first state is the one
-    /// after the change, so one step back closes it and returns to the page.
+    /// after the change, so one step back closes it and returns to the page. An open task refuses.
     pub(super) fn change_run_or_fork<T>(
         &mut self,
         change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
     ) -> Result<T, InputError> {
         let session = self.session_mut()?;
+        session.check_may_experiment()?;
         let Some(mut experiment) = session.fork() else {
             return session.change_free_play(change);
         };
@@ -211,14 +212,29 @@ impl Workspace {
         Ok((session, error))
     }
 
-    /// Adds the lesson `text` to the library, and loads it exactly where it was left.
-    pub(super) fn load_lesson(&mut self, name: &str, text: &str) -> Result<Session, FileError> {
+    /// Adds the lesson `text` to the library, and loads it exactly where it was left. Also returns
+    /// a warning if it takes the place of a lesson with another title.
+    pub(super) fn load_lesson(
+        &mut self,
+        name: &str,
+        text: &str,
+    ) -> Result<(Session, Option<String>), FileError> {
         let lesson = Lesson::parse(name, text)?;
         // A version that doesn't run must not replace the one in the library.
         Session::lesson(&Arc::new(lesson.clone()))?;
         self.save_if_changed();
+        let earlier_lessons = self.library.custom_lessons().to_vec();
         let lesson = self.library.add_or_replace_lesson_by_id(lesson);
-        Session::lesson_with_progress(&lesson, &self.library, self.library.lesson_progress(&lesson))
+        let replaced = earlier_lessons.iter().find(|earlier| earlier.id == lesson.id);
+        let warning = replaced.filter(|old| old.title.as_str() != lesson.title.as_str()).map(|old| {
+            format!(
+                "This lesson has the same id as \"{}\", so it replaces that lesson and takes over \
+                 its answers. A different lesson needs its own `id`.",
+                old.title
+            )
+        });
+        let progress = self.library.lesson_progress(&lesson);
+        Ok((Session::lesson_with_progress(&lesson, &self.library, progress)?, warning))
     }
 
     /// Returns a notice if the file of the lesson on screen has changed but failed to reload.

@@ -16,11 +16,10 @@ use crate::tui::app::input::InputError;
 pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay {
     use HideableConcept::{Chosen, RuleChanges, SandboxDetails, Status};
     let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
-    let is_task = frame.task().is_some();
 
     // Show what the user needs to follow their own steps, unless that would give an exercise away.
     let mut view = frame.view.clone();
-    if !is_task && frame.timed_part.is_none() {
+    if frame.timed_part.is_none() {
         view.visible.extend([Chosen, Status].map(ViewItem::Concept));
         view.hidden_messages.clear();
     }
@@ -32,7 +31,7 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
     let origin = Origin::Page {
         start: run.step_number(),
         frame: Box::new(frame.clone()),
-        keeps_page_layout: !is_task && !looks_like_sandbox,
+        keeps_page_layout: !looks_like_sandbox,
     };
     let mut visibility = Visibility::new(view, origin);
     let shows_process = run.world().cluster().processes().any(|id| frame.view.shows_process(id));

@@ -228,9 +228,12 @@ impl Guide {
 impl Guide {
     /// Returns the app command that `movement` stands for, if it does more than move within the
     /// lesson.
-    pub(crate) fn command_for_move(&self, movement: Move) -> Option<AppCommand> {
+    pub(crate) fn command_for_move(
+        &self,
+        movement: Move,
+    ) -> Result<Option<AppCommand>, InputError> {
         let frame = self.frame();
-        match (movement, self.next_lesson()) {
+        Ok(match (movement, self.next_lesson()) {
             (Move::Confirm, _)
                 if frame.page_spec().lists_pseudocode && !frame.shows_student_result() =>
             {
@@ -239,27 +242,40 @@ impl Guide {
             (Move::Step | Move::Confirm, Some(lesson)) => {
                 Some(AppCommand::NextLesson(Arc::clone(lesson)))
             }
+            // One digit too many must not replace the text that the student has just earned.
+            (Move::Digit(_), _) if frame.shows_solved_task() => {
+                return Err(InputError::TaskIsFinished);
+            }
             (Move::Digit(_), _) if self.choice_texts().is_empty() => Some(AppCommand::ShowDigits),
             (Move::Reset, _) if frame.shows_student_result() => Some(AppCommand::AskToStartOver),
             _ if self.is_closed_by(movement) => Some(AppCommand::Quit),
             _ => None,
-        }
+        })
     }
 
-    /// Carries out `movement`. If `animates_plots` is set and the move advances to a frame with a
-    /// plot, starts the plot's animation.
+    /// Carries out `movement`, and returns a notice if it has one. If `animates_plots` is set and
+    /// the move advances to a frame with a plot, starts the plot's animation.
     pub(crate) fn handle_move(
         &mut self,
         movement: Move,
         animates_plots: bool,
-    ) -> Result<(), InputError> {
+    ) -> Result<Option<String>, InputError> {
         self.playback = None;
         let next_frame = self.frame_index + 1;
-        self.move_within_lesson(movement)?;
+        let rewind = match movement {
+            Move::ClickerNext if self.task.is_some() => {
+                self.change_task(OpenTask::take_solution_step)?
+            }
+            Move::Hint if self.task.is_some() => self.change_task(OpenTask::give_hint)?,
+            _ => {
+                self.move_within_lesson(movement)?;
+                None
+            }
+        };
         if animates_plots && self.frame_index == next_frame {
             self.playback = self.frame().timed_part.as_deref().and_then(Playback::start);
         }
-        Ok(())
+        Ok(rewind.map(|rewind| rewind.to_string()))
     }
 
     fn move_within_lesson(&mut self, movement: Move) -> Result<(), InputError> {
@@ -267,8 +283,6 @@ impl Guide {
         let takes_choice = self.frame().is_awaiting_answer() || self.is_result_row_selected();
         match movement {
             Move::Step | Move::Confirm if is_task => self.change_task(OpenTask::undo_mistake),
-            Move::ClickerNext if is_task => self.change_task(OpenTask::take_solution_step),
-            Move::Hint if is_task => self.change_task(OpenTask::give_hint),
             Move::Forward if is_task => self.change_task(OpenTask::redo),
             Move::Reset if is_task => self.change_task(|task, work| {
                 task.restart(work);
@@ -449,16 +463,6 @@ impl Guide {
         self.task.as_ref().is_some_and(OpenTask::has_hint_left)
     }
 
-    /// Returns `true` if the open task allows `actions`, and they involve at most one message.
-    pub(crate) fn task_allows_together(&self, actions: &[Action]) -> bool {
-        let message = actions.first().and_then(Action::envelope);
-        let involves_at_most_one_message =
-            actions.iter().all(|action| action.envelope() == message);
-        let task = self.frame().task();
-        involves_at_most_one_message
-            && task.is_some_and(|task| task.check_allowed(self.run(), actions).is_ok())
-    }
-
     /// Applies `actions`, if the open task allows them. One undo reverts them all.
     pub(crate) fn apply_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
         self.change_task(|task, work| task.apply(work, actions))
@@ -466,18 +470,18 @@ impl Guide {
 
     /// Applies `change` to the open task, if there is one, and goes to the next frame if that
     /// solves it.
-    fn change_task(
+    fn change_task<T: Default>(
         &mut self,
-        change: impl FnOnce(&mut OpenTask, &mut StudentWork) -> Result<(), InputError>,
-    ) -> Result<(), InputError> {
+        change: impl FnOnce(&mut OpenTask, &mut StudentWork) -> Result<T, InputError>,
+    ) -> Result<T, InputError> {
         let Some(task) = &mut self.task else {
-            return Ok(());
+            return Ok(T::default());
         };
-        change(task, &mut self.work)?;
+        let outcome = change(task, &mut self.work)?;
         if task.is_solved() {
             self.go_to_frame(self.frame_index + 1);
         }
-        Ok(())
+        Ok(outcome)
     }
 }
 

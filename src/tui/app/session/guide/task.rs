@@ -2,6 +2,8 @@
 //! search looks for a solution. If there is none, the student is at a *dead end*, and is told of
 //! their mistake.
 
+use itertools::Itertools;
+
 use super::student_work::StudentWork;
 use crate::engine::checker::BreadthFirstSearch;
 use crate::engine::sim::Action;
@@ -35,6 +37,15 @@ enum Solvability {
         reason: String,
     },
     Solved,
+}
+
+/// What a request for help has taken back of the student's moves. It is displayed as a notice.
+#[derive(strum::Display)]
+pub(super) enum Rewind {
+    #[strum(to_string = "Your mistake has been undone.")]
+    Mistake,
+    #[strum(to_string = "No solution is known from where you were, so the task has started over.")]
+    AllMoves,
 }
 
 impl OpenTask {
@@ -86,6 +97,10 @@ impl OpenTask {
     ) -> Result<(), InputError> {
         let mut run = self.attempt(work).clone();
         self.task.check_allowed(&run, &actions)?;
+        // A line such as `deliver all` would pick the order, which is the student's job.
+        if !actions.iter().filter_map(Action::envelope).all_equal() {
+            return Err(InputError::SeveralMessagesInTask);
+        }
         let before = run.step_number();
         for action in actions {
             run.apply(action)?;
@@ -119,31 +134,38 @@ impl OpenTask {
 
     /// Rewinds from a dead end, where no hint could be followed, and shows the next hint. Once all
     /// hints have been shown, takes a step of a solution instead.
-    pub(super) fn give_hint(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
+    pub(super) fn give_hint(
+        &mut self,
+        work: &mut StudentWork,
+    ) -> Result<Option<Rewind>, InputError> {
         if !self.has_hint_left() {
             return self.take_solution_step(work);
         }
         work.record_help(self.frame_index, Help::Hint);
-        self.undo_to_solvable_state(work);
         self.hints_given += 1;
-        Ok(())
+        Ok(self.undo_to_solvable_state(work))
     }
 
     /// Rewinds from a dead end, if necessary, and then takes the next step of a solution. If it
     /// still finds no solution, restarts the task.
-    pub(super) fn take_solution_step(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
+    pub(super) fn take_solution_step(
+        &mut self,
+        work: &mut StudentWork,
+    ) -> Result<Option<Rewind>, InputError> {
         work.record_help(self.frame_index, Help::Solution);
-        self.undo_to_solvable_state(work);
+        let rewind = self.undo_to_solvable_state(work);
         let mut attempt_fully_redone = self.attempt(work).clone();
         attempt_fully_redone.jump_to_end();
         if self.task.is_solved(&attempt_fully_redone) {
-            return self.redo(work);
+            self.redo(work)?;
+            return Ok(rewind);
         }
-        match self.task.suggest_action(self.attempt(work)) {
-            Some(action) => self.apply(work, vec![action])?,
-            None => self.restart(work),
-        }
-        Ok(())
+        let Some(action) = self.task.suggest_action(self.attempt(work)) else {
+            self.restart(work);
+            return Ok(Some(Rewind::AllMoves));
+        };
+        self.apply(work, vec![action])?;
+        Ok(rewind)
     }
 
     /// Handles Space while no message is selected: goes back to before the mistake. If there is no
@@ -174,7 +196,9 @@ impl OpenTask {
         };
     }
 
-    fn undo_to_solvable_state(&mut self, work: &mut StudentWork) {
+    /// Returns `None` if there is no mistake to undo.
+    fn undo_to_solvable_state(&mut self, work: &mut StudentWork) -> Option<Rewind> {
+        let mut rewind = None;
         while self.mistake().is_some() && work.has_steps_in_task(self.frame_index) {
             let mut run = self.attempt(work).clone();
             run.back();
@@ -184,7 +208,9 @@ impl OpenTask {
             for _ in 0..MAX_SEARCH_SLICES_PER_REWOUND_STEP {
                 self.advance_search(work);
             }
+            rewind = Some(Rewind::Mistake);
         }
+        rewind
     }
 
     fn attempt<'a>(&self, work: &'a StudentWork) -> &'a RunTree {
