@@ -27,7 +27,7 @@ pub use built_in::{
 pub use frames::{
     FrameKind, LessonFrame, QuizChoice, frames_for_page, frames_for_student_solution, lesson_frames,
 };
-pub use progress::{Help, LessonProgress, OutdatedAttempt};
+pub use progress::{FirstAnswer, Help, LessonProgress, OutdatedAttempt};
 pub use recording::Recording;
 pub use task::Task;
 pub use task_rules::ActionNotAllowed;

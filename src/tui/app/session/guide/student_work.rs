@@ -10,7 +10,8 @@ use std::ops::Range;
 
 use crate::engine::timeline::RunTree;
 use crate::lesson::{
-    Help, LessonFrame, LessonProgress, OutdatedAttempt, QuizChoice, frames_for_student_solution,
+    FirstAnswer, Help, LessonFrame, LessonProgress, OutdatedAttempt, QuizChoice,
+    frames_for_student_solution,
 };
 
 /// The student's answers, attempts and solutions. Frames are identified by index.
@@ -21,11 +22,8 @@ pub(super) struct StudentWork {
     attempts: BTreeMap<usize, RunTree>,
     /// The frames that show the student's solution to each task, keyed by the task's frame.
     solutions: BTreeMap<usize, Vec<LessonFrame>>,
-    /// Whether the first answer to each question was right, by the title of its page.
-    answers: BTreeMap<String, bool>,
-    /// The text of each first answer that was wrong, by the title of its page, unless the right
-    /// answer had already been shown.
-    wrong_answers: BTreeMap<String, String>,
+    /// The first answer to each question, by the title of its page.
+    answers: BTreeMap<String, FirstAnswer>,
     /// The most revealing kind of help that the student has had on each page, by title.
     help: BTreeMap<String, Help>,
     outdated_attempts: BTreeSet<OutdatedAttempt>,
@@ -56,7 +54,6 @@ impl StudentWork {
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
         self.clear();
         self.answers.clone_from(&saved.answers);
-        self.wrong_answers.clone_from(&saved.wrong_answers);
         self.help.clone_from(&saved.help);
         // Solutions come first, because `set_solution` overwrites the task's attempt.
         for (actions_by_page, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
@@ -130,7 +127,6 @@ impl StudentWork {
                 .filter_map(|(task, run)| self.title_and_action_lines(*task, run))
                 .collect(),
             answers: self.answers.clone(),
-            wrong_answers: self.wrong_answers.clone(),
             help: self.help.clone(),
             outdated_attempts: self.outdated_attempts.clone(),
             ..LessonProgress::default()
@@ -165,13 +161,12 @@ impl StudentWork {
     /// Records an answer to the question on frame `index`. Only the first answer counts.
     pub(super) fn record_answer(&mut self, index: usize, choice: QuizChoice) {
         let title = self.frames[index].page_spec().title.to_string();
-        if self.answers.contains_key(&title) {
-            return;
-        }
-        self.answers.insert(title.clone(), choice.is_correct);
-        if !choice.is_correct && !self.help.contains_key(&title) {
-            self.wrong_answers.insert(title, choice.text);
-        }
+        let answer = if self.help.contains_key(&title) {
+            FirstAnswer::AfterReveal
+        } else {
+            FirstAnswer::Picked { text: choice.text, was_right: choice.is_correct }
+        };
+        self.answers.entry(title).or_insert(answer);
     }
 
     /// Returns `true` if the question on frame `index` has been answered.
@@ -180,11 +175,10 @@ impl StudentWork {
         self.answers.contains_key(title)
     }
 
-    /// Records that the student got `help` on frame `index`, unless their first answer to its
-    /// question was right, or they have solved its task.
+    /// Records that the student got `help` on frame `index`, unless they have solved its task.
     pub(super) fn record_help(&mut self, index: usize, help: Help) {
         let title = self.frames[index].page_spec().title.to_string();
-        if self.answers.get(&title) != Some(&true) && !self.solutions.contains_key(&index) {
+        if !self.solutions.contains_key(&index) {
             let greatest_help = self.help.entry(title).or_insert(help);
             *greatest_help = help.max(*greatest_help);
         }
@@ -200,7 +194,7 @@ impl StudentWork {
         let title = self.frames[exercise].page_spec().title.as_str();
         let has_seen_outcome = match self.frames[exercise].task() {
             Some(_) => self.solutions.contains_key(&exercise),
-            None => self.answers.get(title) == Some(&true) || self.help.contains_key(title),
+            None => self.help.contains_key(title),
         };
         if has_seen_outcome || self.frames[index].shows_student_result() { index } else { exercise }
     }
