@@ -43,6 +43,8 @@ const TITLE_ROWS: u16 = 4;
 const MARGIN_ABOVE_CLUSTER: Margin = Margin::new(3, 1);
 const EXPLANATION_BAR: &str = "▌";
 const CHOICE_INDENT: u16 = "[1] ".len() as u16;
+/// One choice, and the count of those that are out of sight.
+const MIN_CHOICE_ROWS: u16 = 2;
 
 pub(super) struct TextPanelHeight {
     /// The height that the panel gets.
@@ -196,33 +198,63 @@ pub(super) fn draw_text_only_page(
     draw_prose(&text.markdown, body.centered_horizontally(Constraint::Length(widest)), 0, buf)
 }
 
-/// Draws the explanation and the text, and the choices at the bottom of `area`.
+/// Draws the explanation and the text, and the choices at the bottom of `area`. If room is short,
+/// the choices give way first, because ↑ and ↓ can scroll through them.
 pub(super) fn draw_text_and_choices(
     text: &TextPanel,
     area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) -> bool {
-    let heights =
-        text.choices.iter().map(|choice| Constraint::Length(choice_height(choice, area.width)));
-    let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
-    draw_rows(explanation_and_text_rows(text, area.width), areas[0], buf);
-    for (choice, area) in text.choices.iter().zip(&areas[1..]) {
-        let number = u8::try_from(choice.number).unwrap_or(u8::MAX);
-        let [digit_area, text_area] =
-            Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)])
-                .areas(*area);
-        let rows = wrap_line(&choice_paragraph(choice), text_area.width);
-        draw_lines(rows, text_area, buf);
-        // Choices after the ninth have no digit key. They are picked by arrow keys or a click.
-        if let Some(digit) = char::from_digit(number.into(), 10) {
-            Span::styled(format!("[{digit}]"), BOLD).render(digit_area, buf);
-            clicks.push((*area, ClickTarget::Key(Key::Char(digit))));
-        } else {
-            clicks.push((*area, ClickTarget::Choice(number)));
-        }
-    }
+    let rows = explanation_and_text_rows(text, area.width);
+    let rows_left = area.height.saturating_sub(u16::try_from(rows.len()).unwrap_or(u16::MAX));
+    let height = choices_height(&text.choices, area.width).min(rows_left.max(MIN_CHOICE_ROWS));
+    let [text_area, choices_area] =
+        Layout::vertical([Constraint::Fill(1), Constraint::Length(height)]).areas(area);
+    draw_rows(rows, text_area, buf);
+    draw_choices(&text.choices, choices_area, buf, clicks);
     text_and_choices_height(text, area.width) <= area.height
+}
+
+/// Draws `choices`. If they don't all fit, the last row says how many are out of sight.
+fn draw_choices(choices: &[ChoiceRow], mut area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let mut shown = choices;
+    if choices_height(choices, area.width) > area.height {
+        let last_row;
+        [area, last_row] =
+            Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
+        shown = choices_in_sight(choices, area.as_size());
+        let marker = format!("+{} more (↑↓)", choices.len() - shown.len());
+        Line::styled(marker, DIM).render(last_row, buf);
+    }
+    let heights = shown.iter().map(|choice| Constraint::Length(choice_height(choice, area.width)));
+    for (choice, area) in shown.iter().zip(Layout::vertical(heights).split(area).iter()) {
+        draw_choice(choice, *area, buf, clicks);
+    }
+}
+
+/// Returns the first `choices` that fit in `size`, scrolled just far enough to include the selected
+/// one. There is at least one, so `choices` must not be empty.
+fn choices_in_sight(choices: &[ChoiceRow], size: Size) -> &[ChoiceRow] {
+    let fits = |choices| choices_height(choices, size.width) <= size.height;
+    let selected = choices.iter().position(|choice| choice.is_selected).unwrap_or(0);
+    let first = (0..selected).find(|&first| fits(&choices[first..=selected])).unwrap_or(selected);
+    let ends = (selected..choices.len()).take_while(|&last| fits(&choices[first..=last]));
+    &choices[first..=ends.last().unwrap_or(selected)]
+}
+
+fn draw_choice(choice: &ChoiceRow, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let number = u8::try_from(choice.number).unwrap_or(u8::MAX);
+    let [digit_area, text_area] =
+        Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)]).areas(area);
+    draw_rows(wrap_line(&choice_paragraph(choice), text_area.width), text_area, buf);
+    // Choices after the ninth have no digit key. They are picked by arrow keys or a click.
+    if let Some(digit) = char::from_digit(number.into(), 10) {
+        Span::styled(format!("[{digit}]"), BOLD).render(digit_area, buf);
+        clicks.push((area, ClickTarget::Key(Key::Char(digit))));
+    } else {
+        clicks.push((area, ClickTarget::Choice(number)));
+    }
 }
 
 /// Returns the rows above the choices. A bar sets the explanation apart from the text that follows.
@@ -269,6 +301,10 @@ fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
     u16::try_from(wrap_line(&choice_paragraph(choice), width).len()).unwrap_or(u16::MAX)
 }
 
+fn choices_height(choices: &[ChoiceRow], width: u16) -> u16 {
+    choices.iter().map(|choice| choice_height(choice, width)).fold(0, u16::saturating_add)
+}
+
 fn body_width(panel_width: u16) -> u16 {
     panel_width.saturating_sub(2).clamp(1, MAX_TEXT_WIDTH)
 }
@@ -281,8 +317,7 @@ fn required_panel_height(text: &TextPanel, width: u16) -> u16 {
 pub(super) fn text_and_choices_height(text: &TextPanel, width: u16) -> u16 {
     let prose_rows = explanation_and_text_rows(text, width).len();
     let prose_height = u16::try_from(prose_rows).unwrap_or(u16::MAX);
-    let choice_heights = text.choices.iter().map(|choice| choice_height(choice, width));
-    choice_heights.fold(prose_height, u16::saturating_add)
+    prose_height.saturating_add(choices_height(&text.choices, width))
 }
 
 #[cfg(test)]
