@@ -44,7 +44,7 @@ use crate::engine::syntax::PagePanel;
 use crate::engine::wording::truncate;
 use crate::lesson::{LessonFrame, pseudocode_with_lesson_links};
 use crate::tui::app::{ClickTarget, InputDevice, PanelSize, PanelState, PanelTab};
-use crate::tui::scene::{RunHistory, Scene};
+use crate::tui::scene::{RunHistory, Scene, Spoiler};
 
 /// Minimum width for showing the log grid and the vote grid side by side.
 const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
@@ -398,7 +398,16 @@ fn state_tab_lines(
                 .map(|row| highlight_notation(row, PLAIN)),
         );
     }
-    lines.push(heading_line("Invariants", width));
+    // The name of a violated invariant could be the answer to a question about a bug.
+    if history.spoiler != Some(Spoiler::Answer) {
+        lines.extend(invariant_lines(history, width));
+    }
+    lines
+}
+
+fn invariant_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
+    let wrap = |text: &str| wrap_with_hanging_indent(text, width, "  ");
+    let mut lines = vec![heading_line("Invariants", width)];
     let violated = history.run.state().monitor.ever_violated_invariants();
     for invariant in Invariant::ALL {
         let (mark, style) = if violated.contains(&invariant) {

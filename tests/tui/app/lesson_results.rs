@@ -5,10 +5,11 @@
 //! step.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use itertools::iproduct;
 use paxoscope::engine::sim::rng::Rng;
-use paxoscope::engine::syntax::{Lesson, strip_markdown};
+use paxoscope::engine::syntax::{Lesson, LessonTrack, strip_markdown};
 use paxoscope::lesson::{FrameKind, Help, LessonFrame, built_in_lessons};
 use paxoscope::tui::app::{App, Key, KeyHint, Session};
 
@@ -202,6 +203,106 @@ fn result_survives_a_restart() {
     assert_eq!(reopened.text(), tui.text());
     play(&mut reopened, "1 right end 2 solve end");
     reopened.shows("1 wrong at the").shows("1 solved with hints");
+}
+
+/// Returns a lesson whose only question has the answers `right` and `wrong`.
+fn quiz_with_key(right: &str, wrong: &str) -> Arc<Lesson> {
+    let text = format!(
+        r#"Lesson(format: 1, id: "quiz", title: "Quiz", pages: [Page(title: "Q", kind: Question(
+            ask: "How many?", right: (text: "{right}", why: "."), wrong: [(text: "{wrong}", why: ".")]))])"#
+    );
+    Arc::new(Lesson::parse("quiz.ron", &text).unwrap())
+}
+
+#[test]
+fn answer_is_graded_by_the_lesson_as_it_is_now() {
+    for (answer, (right, wrong), outcome) in [
+        // The key is corrected.
+        ("Two.", ("Two.", "Three."), "right at the first try: Q"),
+        ("Three.", ("Two.", "Three."), "wrong at the first try: Q (answered: Three.)"),
+        // A choice is reworded.
+        ("Three.", ("3.", "Two."), "right at the first try: Q"),
+        ("Two.", ("Three.", "2."), "wrong at the first try: Q (answered: Two.)"),
+    ] {
+        let mut tui = Tui::lesson(&quiz_with_key("Three.", "Two."));
+        // Looking at the key afterward must not count against the student.
+        let progress = tui.click_on(answer).press("page-down").saved_progress();
+        let details = progress.result_details(&quiz_with_key(right, wrong));
+        assert_eq!(details, [format!("Page 1, {outcome}")]);
+    }
+}
+
+/// Opens a lesson of `count` questions, which differ only in their titles.
+fn long_quiz(count: usize) -> Tui {
+    let page = |number| {
+        format!(
+            r#"Page(title: "Q{number}.", kind: Question(ask: "Is this state possible?",
+                right: (text: "Yes", why: "."), wrong: [(text: "No", why: ".")]))"#
+        )
+    };
+    Tui::pages(&(1..=count).map(page).collect::<Vec<_>>().join(", "))
+}
+
+#[test]
+fn long_result_keeps_its_verdict_and_totals_and_scrolls_to_every_row() {
+    for keys in ["end", "end tab"] {
+        let mut tui = long_quiz(24);
+        tui.press(keys).shows(" more");
+        for number in 1..=24 {
+            tui.shows("Test: not done").shows("24 questions: 24 skipped");
+            tui.press("down").shows(&format!("skipped: Q{number}."));
+        }
+    }
+}
+
+#[test]
+fn questions_that_ask_the_same_have_their_right_answers_in_different_places() {
+    let frames = long_quiz(12).lesson_frames();
+    let places = frames.iter().filter_map(|frame| match &frame.kind {
+        FrameKind::Question(choices) => choices.iter().position(|choice| choice.is_correct),
+        _ => None,
+    });
+    assert_eq!(places.collect::<BTreeSet<_>>().len(), 2);
+}
+
+#[test]
+fn result_offers_no_next_lesson_if_there_is_none() {
+    long_quiz(2).press("end").does_not_show("[Space]");
+}
+
+#[test]
+fn question_that_is_opened_from_the_pseudocode_says_that_it_does_not_count() {
+    let mut tui = Tui::lesson(&lesson("acceptors"));
+    tui.enter("/", "What is the pseudocode of each role").pick("if b > ballot_num");
+    assert!(tui.shows("doesn't count").frame().is_awaiting_answer());
+}
+
+#[test]
+fn lecture_with_a_question_can_be_started_over() {
+    let mut lecture = Lesson::clone(&quiz_with_key("Three.", "Two."));
+    lecture.track = Some(LessonTrack::Lecture);
+    let mut tui = Tui::lesson(&Arc::new(lecture));
+    tui.click_on("Two.").press("z").shows("already answered");
+    tui.press("j").pick("Start over").press("y").does_not_show("already answered");
+}
+
+#[test]
+fn state_panel_does_not_name_a_violated_invariant_while_a_question_is_open() {
+    let mut tui = Tui::lesson(&lesson("common-bugs"));
+    tui.enter("j", "7").resize(100, 100).press("i L 0 m").does_not_show("violated");
+    tui.press("page-down").shows("violated");
+}
+
+#[test]
+fn lesson_file_that_takes_the_place_of_another_title_says_so() {
+    let file = |title: &str| quiz_with_key("Three.", "Two.").source().replace("Quiz", title);
+    let mut tui = Tui::home(Vec::new());
+    for _ in 0..2 {
+        _ = tui.app.open_file_contents("a.ron", &file("Week 1"));
+        assert_eq!(tui.app.notice(), None);
+    }
+    _ = tui.app.open_file_contents("b.ron", &file("Week 2"));
+    tui.shows("same id as \"Week 1\"");
 }
 
 #[test]

@@ -44,6 +44,9 @@ fn page_picker(guide: &Guide) -> Picker {
     let mut entries: Vec<_> = pages.map(entry).collect();
     if guide.frames().iter().any(LessonFrame::shows_student_result) {
         entries.push(PickerEntry::new("Your result", Move::Last.into()));
+    }
+    // A lecture has no result, but it does remember the answers that the class gave.
+    if guide.frames().iter().any(LessonFrame::is_exercise) {
         entries.push(PickerEntry::new("Start over", AppCommand::AskToStartOver));
     }
     Picker::new("Jump to a page", entries).with_filtering_enabled().with_selected(selected)
