@@ -46,6 +46,8 @@ pub struct Screen {
     pub menu: Vec<String>,
     /// The line that is being typed, if there is one.
     pub input: Option<String>,
+    /// The suggestion that an empty line stands for, if there is one.
+    pub default_input: Option<String>,
     /// The text that "Copy result" copies, if a lesson's result is on screen.
     pub result: Option<String>,
 }
@@ -123,6 +125,10 @@ pub(crate) fn render(
         toolbar,
         menu,
         input: input.map(|input| input.text().to_owned()),
+        default_input: match app.overlay() {
+            Some(Overlay::CommandLine(line)) => line.default_input(),
+            _ => None,
+        },
         result: app.session().and_then(Session::guide).and_then(Guide::result_report),
     };
     (screen, targets)

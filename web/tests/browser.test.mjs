@@ -514,6 +514,38 @@ for (const { fragment, ending } of builtInTasks()) {
   })
 }
 
+test("phone: a seventh and an eighth message are in sight too", async () => {
+  const page = await open("#review/2", { ...PHONE, reducedMotion: "reduce" })
+  await press(page, ...Array(7).fill("PageDown"))
+  await tapInSight(page.locator("#messages button", { hasText: /^7/ }))
+  await waitForText(page, "SOLVED", "#text")
+})
+
+test("phone: the panel of events follows the run", async () => {
+  const page = await open("#sandbox", { ...PHONE, reducedMotion: "reduce" })
+  await press(page, ">", ">", ">", "Tab")
+  for (const step of [35, 36]) {
+    await assertReadable(page.locator("#text .columns", { hasText: new RegExp(`^${step} `) }))
+    await tap(page, "step")
+  }
+})
+
+test("phone: every option stays in sight while it is changed", async () => {
+  const page = await open("#sandbox", PHONE)
+  await press(page, "o")
+  for (let row = 0; row < await page.locator("#text button").count(); row++) {
+    await page.locator("#text button").nth(row).tap()
+    await tap(page, "▸")
+    await tapInSight(page.locator("#text .selected"))
+  }
+})
+
+test("phone: the prompt for a command shows its suggestion", async () => {
+  const page = await open("#sandbox", PHONE)
+  await press(page, "s")
+  assert.match(await page.getAttribute("#input", "placeholder"), /^put /i)
+})
+
 test("phone: a message's button stays in its place while others come and go", async () => {
   const page = await open("#introduction/7", PHONE)
   const second = page.locator("#messages button", { hasText: /^2/ })

@@ -35,7 +35,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("outdated  ○", "It thinks it's active, but a quorum has a higher ballot."),
     ("PHASE 1  ?", "The leader is collecting promises."),
     ("PREEMPTED  ↓", "The leader has heard of a higher ballot."),
-    ("✗ CRASHED", "The node is down. Its gray box shows what is on disk."),
+    ("✗ CRASHED", "Down. Its gray box shows what is on disk. ~ means slow."),
     ("A  (A)  A?", "In the log: performed, decided behind a gap, only proposed."),
     ("✓ ·", "In the vote grid: has accepted, has not accepted."),
 ];

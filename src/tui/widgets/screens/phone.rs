@@ -23,7 +23,7 @@ use super::home;
 use crate::engine::protocol::MessageKind;
 use crate::engine::sim::Machine;
 use crate::lesson::LessonFrame;
-use crate::tui::app::{App, ClickTarget, Overlay, PanelSize, Session};
+use crate::tui::app::{App, ClickTarget, Overlay, PanelSize, PanelTab, Session};
 use crate::tui::scene::picture::MessageView;
 use crate::tui::scene::{Scene, StatusLineTopic};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
@@ -42,6 +42,9 @@ const MAX_ROWS: u16 = 200;
 /// The width of a section whose lines the browser wraps.
 const WIDTH_BEFORE_WRAPPING: u16 = 600;
 const PANEL_ROWS: u16 = 24;
+/// The height of a panel that lists steps. The current one is near the end of that list, so all of
+/// it has to fit below the cluster.
+const STEP_LIST_PANEL_ROWS: u16 = 9;
 
 /// A section of a phone's screen.
 pub struct PhoneSection {
@@ -139,6 +142,8 @@ pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
             rows.extend(unnumbered.take(MAX_ROWS.into()).map(Some));
             Some(message_list_section(&scene, &rows))
         }
+        // In free play, an open panel needs the room, and the toolbar can still take a step.
+        None if app.session()?.guide().is_none() && has_user_opened_panel(app) => None,
         None if app.session()?.is_interactive() => {
             let scene = app.scene()?;
             Some(message_list_section(&scene, &numbered_messages(&scene)))
@@ -207,8 +212,11 @@ fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) ->
 fn is_body_above_narration(app: &App) -> bool {
     let frame = app.session().and_then(Session::frame);
     let is_task = frame.and_then(LessonFrame::task).is_some();
-    let has_user_opened_panel = app.panel_state().size() != PanelSize::Automatic;
-    (is_task || has_user_opened_panel) && app.overlay().is_none() && app.notice().is_none()
+    (is_task || has_user_opened_panel(app)) && app.overlay().is_none() && app.notice().is_none()
+}
+
+fn has_user_opened_panel(app: &App) -> bool {
+    app.panel_state().size() != PanelSize::Automatic
 }
 
 /// Returns the title, a status, and a warning if the work is not being saved. The status is the
@@ -249,7 +257,7 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     let open_lesson = app.session().and_then(Session::guide);
     PhoneSection {
         // An open panel is above the narration, and must not be scrolled away.
-        narrates_task_step: app.panel_state().size() == PanelSize::Automatic
+        narrates_task_step: !has_user_opened_panel(app)
             && open_lesson.is_some_and(|open_lesson| {
                 open_lesson.has_steps_in_task() && open_lesson.mistake().is_none()
             }),
@@ -276,9 +284,7 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Phon
                 home::draw_menu_as_list(app, area, buf, clicks);
             })
         }
-        (None, Some(scene)) if app.panel_state().size() != PanelSize::Automatic => {
-            panel_section(app, scene, width)
-        }
+        (None, Some(scene)) if has_user_opened_panel(app) => panel_section(app, scene, width),
         (None, Some(_)) => {
             let text = app.text_panel()?;
             let rows = text_panel::text_and_choices_height(&text, WIDTH_BEFORE_WRAPPING);
@@ -295,7 +301,11 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Phon
 }
 
 fn panel_section(app: &App, scene: &Scene<'_>, width: u16) -> PhoneSection {
-    let (size, mut scroll) = (Size::new(width, PANEL_ROWS), 0);
+    let rows = match app.panel_state().tab() {
+        PanelTab::Events | PanelTab::Sequence => STEP_LIST_PANEL_ROWS,
+        PanelTab::Code | PanelTab::State | PanelTab::Costs | PanelTab::Log => PANEL_ROWS,
+    };
+    let (size, mut scroll) = (Size::new(width, rows), 0);
     let mut section = PhoneSection::render_fixed_width(size, |area, buf, clicks| {
         scroll =
             panel::draw(&scene.history, *app.panel_state(), app.input_device(), area, buf, clicks);
