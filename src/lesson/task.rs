@@ -125,7 +125,7 @@ impl Task {
             Some((0, _)) => "You have no deliveries left.",
             Some(_) => "You don't have enough deliveries left to reach the goal.",
             None if self.is_search_exhaustive() => {
-                "No order of deliveries can reach the goal from here."
+                "No sequence of moves can reach the goal from here."
             }
             None => "A search found no way to reach the goal from here.",
         };

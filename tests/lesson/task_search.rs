@@ -11,7 +11,7 @@ use paxoscope::lesson::{FrameKind, Task, lesson_frames};
 
 use super::lesson_source;
 
-const PROVEN_DEAD_END_MESSAGE: &str = "No order of deliveries can reach the goal from here.";
+const PROVEN_DEAD_END_MESSAGE: &str = "No sequence of moves can reach the goal from here.";
 
 struct Attempt {
     task: Task,

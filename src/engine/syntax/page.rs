@@ -285,7 +285,7 @@ pub struct QuestionSpec {
     /// One to eight wrong answers, in the order in which they are shown.
     pub wrong: Vec<ChoiceSpec>,
     /// Where the right answer appears in the list of choices, counting from 1. By default, the
-    /// position is derived from a hash of `ask`.
+    /// position is derived from a hash of the title and `ask`.
     #[serde(rename = "position")]
     pub right_answer_position: Option<usize>,
     /// Actions that run once the question has been answered.

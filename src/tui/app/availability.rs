@@ -26,13 +26,10 @@ pub(super) fn check_available(
         }
         (_, Err(_)) if works_on_home_screen(command) => Ok(()),
         (_, Err(no_run)) => Err(no_run),
-        // A key that asks for a target is refused only once it has one. If `d` were refused here,
-        // the `2` of `d 2` would deliver that message.
+        // A key that opens a prompt is refused only when the prompt closes. If `d` were refused
+        // here, the `2` of `d 2` would deliver that message.
         (
-            AppCommand::Open(Menu::Caption)
-            | AppCommand::ReplayWithoutBug
-            | AppCommand::ToggleDuel
-            | AppCommand::StartRivalCommands,
+            AppCommand::ReplayWithoutBug | AppCommand::ToggleDuel | AppCommand::StartRivalCommands,
             Ok(session),
         ) if session.has_open_task() => session.check_may_experiment(),
         // These need two leaders, so they add one if a lesson's page has only one.

@@ -473,8 +473,13 @@ impl App {
         }
         self.handle_input(|app| {
             let (session, warning) = app.workspace.load_lesson(name, text)?;
-            let follow_up = app.close_all_and_open(session);
-            Ok(warning.map_or(follow_up, FollowUp::Notice))
+            Ok(match (warning, app.close_all_and_open(session)) {
+                (None, follow_up) => follow_up,
+                (Some(warning), FollowUp::Notice(text)) => FollowUp::Notice(warning + " " + &text),
+                (Some(warning), FollowUp::Nothing | FollowUp::Effect(_)) => {
+                    FollowUp::Notice(warning)
+                }
+            })
         })
     }
 

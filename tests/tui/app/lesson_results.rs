@@ -275,6 +275,7 @@ fn question_that_is_opened_from_the_pseudocode_says_that_it_does_not_count() {
     let mut tui = Tui::lesson(&lesson("acceptors"));
     tui.enter("/", "What is the pseudocode of each role").pick("if b > ballot_num");
     assert!(tui.shows("doesn't count").frame().is_awaiting_answer());
+    tui.press("j").does_not_show("Start over");
 }
 
 #[test]

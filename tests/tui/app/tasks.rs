@@ -57,7 +57,7 @@ fn space_undoes_only_the_mistake() {
 #[test]
 fn dead_end_is_reported_with_what_was_checked() {
     for (rules, moves, reason) in [
-        (DELIVER_ONLY, ["deliver L1>A1", "deliver L1>A0"], "No order of deliveries"),
+        (DELIVER_ONLY, ["deliver L1>A1", "deliver L1>A0"], "No sequence of moves"),
         ("allow: [deliver, submit],", ["deliver L1>A1", "deliver L1>A0"], "A search found no way"),
         (
             "allow: [deliver, resend], limits: {deliver: 1},",
@@ -115,7 +115,9 @@ fn promise_that_reports_the_chosen_command_gets_the_authors_explanation() {
 
 #[test]
 fn forbidden_move_is_refused_with_the_reason() {
-    for keys in ["c A 0", "c L 0", "d 2", "x 2", "n A 0 enter", "e 1", "p 0", "t", "g", "C", "D"] {
+    for keys in
+        ["c A 0", "c L 0", "d 2", "x 2", "n A 0 enter", "e 1", "p 0", "t", "g", "C H enter", "D"]
+    {
         let mut tui = race(DELIVER_ONLY);
         let task = tui.press("3").text();
         tui.press(keys).shows("This task allows only `deliver`.");

@@ -10,7 +10,7 @@ use crate::tui::app::input::{AppCommand, Move};
 use crate::tui::app::library::{ContentLibrary, SaveFileKey, SavedRun};
 use crate::tui::app::overlay::{Picker, PickerEntry};
 use crate::tui::app::session::free_play::FreePlay;
-use crate::tui::app::session::guide::Guide;
+use crate::tui::app::session::guide::{AfterLastFrame, Guide};
 use crate::tui::app::session::{Mode, Session};
 
 /// Maximum number of events, and of other runs, in the list.
@@ -46,7 +46,8 @@ fn page_picker(guide: &Guide) -> Picker {
         entries.push(PickerEntry::new("Your result", Move::Last.into()));
     }
     // A lecture has no result, but it does remember the answers that the class gave.
-    if guide.frames().iter().any(LessonFrame::is_exercise) {
+    let is_saved = !matches!(guide.after_last_frame(), AfterLastFrame::CloseSession);
+    if is_saved && guide.frames().iter().any(LessonFrame::is_exercise) {
         entries.push(PickerEntry::new("Start over", AppCommand::AskToStartOver));
     }
     Picker::new("Jump to a page", entries).with_filtering_enabled().with_selected(selected)
