@@ -24,7 +24,7 @@ use crate::engine::protocol::MessageKind;
 use crate::engine::sim::Machine;
 use crate::lesson::LessonFrame;
 use crate::tui::app::{App, ClickTarget, Overlay, PanelSize, PanelTab, Session};
-use crate::tui::scene::picture::MessageView;
+use crate::tui::scene::picture::{MessageState, MessageView};
 use crate::tui::scene::{Scene, StatusLineTopic};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
 use crate::tui::widgets::cluster::TableBorder;
@@ -133,18 +133,21 @@ pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
         Some(Overlay::TargetPrompt(_)) => {
             // A message that can't be delivered has no number, but it can still be dropped.
             let scene = app.scene()?;
-            let unnumbered = scene
-                .picture
-                .messages
-                .iter()
-                .filter(|message| message.is_in_flight() && message.digit.is_none());
             let mut rows = numbered_messages(&scene);
-            rows.extend(unnumbered.take(MAX_ROWS.into()).map(Some));
+            rows.extend(unnumbered_messages(&scene).map(Some));
             Some(message_list_section(&scene, &rows))
         }
-        // In free play, an open panel needs the room, and the toolbar can still take a step.
-        None if app.session()?.guide().is_none() && has_user_opened_panel(app) => None,
-        None if app.session()?.is_interactive() => {
+        None if is_in_task(app) => {
+            // The solution may need a tenth message, for which no digit is left.
+            let scene = app.scene()?;
+            let is_deliverable =
+                |message: &&MessageView<'_>| message.state == MessageState::Deliverable;
+            let mut rows = numbered_messages(&scene);
+            rows.extend(unnumbered_messages(&scene).filter(is_deliverable).map(Some));
+            Some(message_list_section(&scene, &rows))
+        }
+        // An open panel needs the room, and the toolbar can still take a step.
+        None if app.session()?.is_interactive() && !has_user_opened_panel(app) => {
             let scene = app.scene()?;
             Some(message_list_section(&scene, &numbered_messages(&scene)))
         }
@@ -175,6 +178,13 @@ fn numbered_messages<'a>(scene: &'a Scene<'a>) -> Vec<Option<&'a MessageView<'a>
         .collect();
     let last_digit = by_digit.keys().last().copied().unwrap_or(0);
     (1..=last_digit).map(|digit| by_digit.get(&digit).copied()).collect()
+}
+
+fn unnumbered_messages<'a>(scene: &'a Scene<'a>) -> impl Iterator<Item = &'a MessageView<'a>> {
+    let messages = scene.picture.messages.iter();
+    messages
+        .filter(|message| message.is_in_flight() && message.digit.is_none())
+        .take(MAX_ROWS.into())
 }
 
 fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) -> PhoneSection {
@@ -210,9 +220,13 @@ fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) ->
 
 /// Returns `true` if a task or a panel is open, and no prompt or notice is more urgent.
 fn is_body_above_narration(app: &App) -> bool {
-    let frame = app.session().and_then(Session::frame);
-    let is_task = frame.and_then(LessonFrame::task).is_some();
-    (is_task || has_user_opened_panel(app)) && app.overlay().is_none() && app.notice().is_none()
+    (is_in_task(app) || has_user_opened_panel(app))
+        && app.overlay().is_none()
+        && app.notice().is_none()
+}
+
+fn is_in_task(app: &App) -> bool {
+    app.session().and_then(Session::frame).and_then(LessonFrame::task).is_some()
 }
 
 fn has_user_opened_panel(app: &App) -> bool {
@@ -267,7 +281,11 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
 
 /// Returns the open menu, or else the panel or the lesson's text.
 fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<PhoneSection> {
-    Some(match (app.overlay(), scene) {
+    // A prompt needs no room here, and the task's instruction may say what to enter.
+    let is_prompt =
+        matches!(app.overlay(), Some(Overlay::TargetPrompt(_) | Overlay::CommandLine(_)));
+    let menu = app.overlay().filter(|_| !(is_prompt && is_in_task(app)));
+    Some(match (menu, scene) {
         (Some(overlay), _) => {
             let (standard_width, _) = STANDARD_SCREEN_SIZE;
             let width = match overlay {
