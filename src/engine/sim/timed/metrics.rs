@@ -9,7 +9,7 @@ use imbl::OrdMap;
 use super::queues::{Processors, takes_service_time};
 use super::settings::TimingSetting;
 use crate::engine::protocol::{
-    Ballot, ClientBranch, Cluster, CommandId, HandlerBranch, LeaderBranch, ProcessId,
+    Ballot, ClientBranch, Cluster, CommandId, HandlerBranch, LeaderBranch, Op, ProcessId,
 };
 use crate::engine::sim::{Action, ActionClass, Event, Machine, OptionChange, World};
 
@@ -39,6 +39,8 @@ pub enum TimeAxisMark {
     TimingChange(TimingSetting),
     /// An option of the protocol changed.
     ProtocolOptionChange(OptionChange),
+    /// A client asked for a reconfiguration to this many acceptors.
+    Reconfiguration(usize),
 }
 
 /// The quantity that a plot shows over time.
@@ -355,6 +357,9 @@ impl Metrics {
 fn mark_for(action: &Action) -> Option<TimeAxisMark> {
     if let Action::SetOption(change) = *action {
         return Some(TimeAxisMark::ProtocolOptionChange(change));
+    }
+    if let Action::Submit(_, Op::Reconfigure(acceptors)) = action {
+        return Some(TimeAxisMark::Reconfiguration(acceptors.len()));
     }
     match action.class() {
         ActionClass::Crash(machine) => Some(TimeAxisMark::Crash(machine)),

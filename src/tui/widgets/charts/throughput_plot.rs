@@ -20,7 +20,7 @@ use ratatui::widgets::{Sparkline, Widget};
 
 use crate::engine::narration::summarize_option_change;
 use crate::engine::sim::{Clock, PlotQuantity, TimeAxisMark, TimingSetting};
-use crate::engine::wording::truncate;
+use crate::engine::wording::{format_count, truncate};
 use crate::tui::widgets::text::{display_width, first_fitting_text, heading_line, nth_row};
 use crate::tui::widgets::theme;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
@@ -142,9 +142,9 @@ impl ThroughputPlot<'_> {
                 TimeAxisMark::LinkCut => ("║", FAULT, axis),
                 TimeAxisMark::Slowdown(_) => ("~", FAULT, axis),
                 TimeAxisMark::Restart(_) | TimeAxisMark::NetworkRepair => ("+", HEALTHY, axis),
-                TimeAxisMark::TimingChange(_) | TimeAxisMark::ProtocolOptionChange(_) => {
-                    ("┴", PLAIN, axis)
-                }
+                TimeAxisMark::Reconfiguration(_)
+                | TimeAxisMark::TimingChange(_)
+                | TimeAxisMark::ProtocolOptionChange(_) => ("┴", PLAIN, axis),
             };
             let cell = Rect::new(row.x + self.column_of(time, row.width), row.y, 1, 1);
             Span::styled(symbol, Style::reset().patch(style)).render(cell.intersection(row), buf);
@@ -203,6 +203,9 @@ fn describe_mark(mark: TimeAxisMark) -> Option<String> {
         TimeAxisMark::NetworkRepair => "network heals".to_owned(),
         TimeAxisMark::ProtocolOptionChange(protocol_change) => {
             summarize_option_change(protocol_change).to_lowercase()
+        }
+        TimeAxisMark::Reconfiguration(count) => {
+            format!("reconfigure to {}", format_count(count, "acceptor", "acceptors"))
         }
         TimeAxisMark::TimingChange(timing) => describe_timing_setting(timing),
     })
