@@ -230,19 +230,19 @@ test("the licenses of the libraries can be read", async () => {
 })
 
 test("Tab after Esc goes to the app, so that Space doesn't press a button that is out of sight", async () => {
-  const page = await open("#roles/5")
+  const page = await open("#roles/6")
   await press(page, "?", "Escape", "Tab", " ", "End")
-  await waitForText(page, "Page 5, skipped")
+  await waitForText(page, "Page 6, skipped")
   await press(page, "Escape", "Shift+Tab")
   assert.equal(await page.evaluate(() => document.activeElement.id), "home")
 })
 
 test("phone: a tap that closes the menu does nothing else", async () => {
-  const page = await open("#roles/5", PHONE)
+  const page = await open("#roles/6", PHONE)
   await page.tap("#more")
   await page.locator("#text button").first().dispatchEvent("click")
   await press(page, "End")
-  await waitForText(page, "Page 5, skipped", "#text")
+  await waitForText(page, "Page 6, skipped", "#text")
 })
 
 test("a link to a slide opens it, and sharing gives the same link", async () => {
@@ -355,11 +355,11 @@ test("with full storage, a deleted run stays deleted and makes room for an answe
   await press(page, "z", ..."> > > > > > > >".split(" "))
   await waitForText(page, "not saved")
   await press(page, "q", "5", "A", "2", " ", "c", "r", "a", "s", "h", "Delete", "y", "Escape")
-  await page.goto(`${site.url}#roles/5`)
-  await waitForText(page, "5 of")
+  await page.goto(`${site.url}#roles/6`)
+  await waitForText(page, "6 of")
   await press(page, "2")
   await page.reload()
-  await waitForText(page, "5 of")
+  await waitForText(page, "6 of")
   await press(page, "End")
   await waitForText(page, "at the first try")
   assert.deepEqual(await storedRunKeys(page), [])
@@ -519,6 +519,21 @@ test("phone: a seventh and an eighth message are in sight too", async () => {
   await press(page, ...Array(7).fill("PageDown"))
   await tapInSight(page.locator("#messages button", { hasText: /^7/ }))
   await waitForText(page, "SOLVED", "#text")
+})
+
+test("phone: messages that don't fit leave room for a mistake, and say that there are more", async () => {
+  const page = await open("#raft/3", { ...PHONE, reducedMotion: "reduce" })
+  await page.locator("#messages.has-more").waitFor()
+  await tap(page, "p1a")
+  await assertReadable(page.locator("#text p", { hasText: "B needs two votes" }))
+})
+
+test("phone: a prompt in a task keeps the instruction, and a tenth message has a button", async () => {
+  const page = await open("#colocated-roles/4", { ...PHONE, reducedMotion: "reduce" })
+  await tap(page, "elect")
+  await waitForText(page, "You may start an election.", "#text")
+  await press(page, "1", ..."e2e1e2e1e2")
+  assert.equal(await page.locator("#messages button").count(), 12)
 })
 
 test("phone: the panel of events follows the run", async () => {

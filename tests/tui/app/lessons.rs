@@ -485,7 +485,7 @@ fn home_screen_offers_start_to_a_new_user_and_continue_to_a_returning_user() {
 #[test]
 fn continue_opens_the_next_lesson_only_once_the_current_lesson_is_done() {
     let mut tui = Tui::lesson(&lesson("roles"));
-    tui.enter("j", "5").press("1 end q space").shows("Roles and messages: not done");
+    tui.press("1 end q space").shows("Roles and messages: not done");
     tui.press("home");
     while !tui.frame().shows_student_result() {
         let is_question = tui.frame().is_awaiting_answer();
