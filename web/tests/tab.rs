@@ -546,8 +546,8 @@ fn primary_button_makes_progress_but_never_chooses_for_the_user() {
     for (link, keys, label) in [
         ("#fixture/2", "esc", "tap a message"),
         ("#lost-message/4", "esc", "resend"),
-        ("#stable-storage/6", "esc", "your move"),
-        ("#stable-storage/6", "c", "cancel"),
+        ("#stable-storage/5", "esc", "your move"),
+        ("#stable-storage/5", "c", "cancel"),
         ("#sandbox", "!", "close"),
         ("#sandbox", "g", "pause"),
         ("#sandbox", "c L 0 c L 1 > > >", "restart"),
@@ -657,7 +657,7 @@ fn table_of_processes_names_only_the_columns_that_it_draws() {
 
 #[test]
 fn table_of_processes_does_not_cut_off_a_message_while_its_row_has_room() {
-    let mut phone = Browser::default().open("#reconfiguration/5").on_phone();
+    let mut phone = Browser::default().open("#reconfiguration/4").on_phone();
     for _ in 0..8 {
         phone.press("page-down");
         phone.wait(2);
