@@ -96,7 +96,7 @@ fn vote_grid_and_header_are_about_the_slot_of_the_task() {
     tui.shows("Slot 2: accepted by").shows("slot 2: B is chosen");
 
     // This task's goal names no slot, so the slot comes from its solution.
-    page("costs", "Get B performed in five deliveries").shows("Slot 2: accepted by");
+    page("costs", "Is the repeated work needed?").shows("Slot 1: accepted by");
     page("lost-message", "Get A performed twice").shows("no votes yet");
 }
 
