@@ -9,9 +9,9 @@ use paxoscope::lesson::{lesson_frames, validate_lesson};
 use crate::common::screen::lesson;
 
 /// In lesson `id`, plays the page called `title` after `option_change`, such as `bugs +no_dedup`.
-/// Asserts that one of the page's assertions then fails, because it finds the value `outcome`.
+/// Returns the errors that the page then has, of which there must be at least one.
 #[track_caller]
-fn assert_changes_outcome(id: &str, title: &str, option_change: &str, outcome: &str) {
+fn errors_after_change(id: &str, title: &str, option_change: &str) -> String {
     let mut changed_lesson = Lesson::clone(&lesson(id));
     let index = changed_lesson.pages.iter().position(|page| page.title.as_str() == title);
     changed_lesson.pages.truncate(index.expect("no page has this title") + 1);
@@ -24,9 +24,14 @@ fn assert_changes_outcome(id: &str, title: &str, option_change: &str, outcome: &
 
     let errors =
         validate_lesson(&changed_lesson).expect_err("the page ends as it does with the rule");
-    let errors: Vec<String> = errors.iter().map(ToString::to_string).collect();
-    let mentions_outcome = |error: &String| error.contains(&format!("but it is {outcome}"));
-    assert!(errors.iter().any(mentions_outcome), "{}", errors.join("\n"));
+    errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
+}
+
+/// Asserts that one of the [`errors_after_change`] is an assertion that finds the value `outcome`.
+#[track_caller]
+fn assert_changes_outcome(id: &str, title: &str, option_change: &str, outcome: &str) {
+    let errors = errors_after_change(id, title, option_change);
+    assert!(errors.contains(&format!("but it is {outcome}")), "{errors}");
 }
 
 #[test]
@@ -98,15 +103,24 @@ fn one_acceptor_is_not_a_majority() {
 }
 
 #[test]
-fn acceptor_recovers_only_what_is_in_stable_storage() {
-    for (title, option, outcome) in [
-        ("Crash and recovery", "bugs +forget_accepted", "[]"),
-        ("Crash and recovery", "bugs +forget_ballot", "0"),
-        // These two pages break the rule on purpose, so here the option restores it.
-        ("Losing a vote", "stable +acceptor.accepted", "[(0.0, 1, A)]"),
-        ("A leader forgets its ballot", "stable +leader.ballot_num", "1.0"),
+fn every_attack_on_a_forgetful_process_fails_once_the_field_is_on_disk() {
+    for (title, field) in [
+        ("Sell the seat twice", "acceptor.accepted"),
+        ("Get Ann chosen too", "acceptor.ballot_num"),
     ] {
-        assert_changes_outcome("stable-storage", title, option, outcome);
+        let errors = errors_after_change("stable-storage", title, &format!("stable +{field}"));
+        assert!(errors.contains("is not met"), "{errors}");
+    }
+    let title = "A leader restarts";
+    assert_changes_outcome("stable-storage", title, "stable +leader.ballot_num", "1.1");
+}
+
+#[test]
+fn acceptor_recovers_only_what_is_in_stable_storage() {
+    let title = "The same attack, with the votes on disk";
+    assert_changes_outcome("stable-storage", title, "bugs +forget_accepted", "[(1, Bob)]");
+    for (option, outcome) in [("bugs +forget_accepted", "[]"), ("bugs +forget_ballot", "0")] {
+        assert_changes_outcome("stable-storage", "A power failure", option, outcome);
     }
 }
 
@@ -114,7 +128,7 @@ fn acceptor_recovers_only_what_is_in_stable_storage() {
 /// but ignoring the reported pvalues has the same effect on the proposal.
 #[test]
 fn phase_1_of_a_new_configuration_finds_a_chosen_command() {
-    let (title, outcome) = ("The second phase 1", "[(1, cfg), (2, X), (3, Y), (4, W)]");
+    let (title, outcome) = ("Try the same trick again", "[(1, cfg), (2, X), (3, Y), (4, W)]");
     assert_changes_outcome("reconfiguration", title, "bugs +ignore_pvalues", outcome);
 }
 
@@ -127,12 +141,12 @@ fn page_ends_differently_without_its_rule() {
         ("proposals", "A second proposal for the slot", "bugs +overwrite_proposal", "[(1, B)]"),
         ("proposals", "The commander's code", "bugs +commander_quorum1", "[]"),
         ("log-gaps", "The window", "window 5", "[]"),
-        ("log-gaps", "The replica's code", "bugs +no_repropose", "[(2, A)]"),
-        ("log-gaps", "One command in two slots", "bugs +no_dedup", "[k = xxx]"),
+        ("log-gaps", "The replica's code", "bugs +no_repropose", "[(2, Ann)]"),
+        ("log-gaps", "One command in two slots", "bugs +no_dedup", "[buyers = Ann,Ann,Bob,]"),
         ("dueling-leaders", "A duel", "on_preempted wait", "0.0"),
         ("dueling-leaders", "A false suspicion", "bugs +rejection_is_vote", "true"),
-        ("stable-storage", "A replica forgets its log", "bugs +overwrite_proposal", "[(1, C), (2, B)]"),
-        ("costs", "What an acceptor must keep", "state_reduction false", "[(0.0, 1, A), (0.0, 2, B), (0.1, 2, B)]"),
+        ("stable-storage", "A replica forgets its log", "bugs +overwrite_proposal", "[(1, Cleo)]"),
+        ("costs", "What an acceptor must keep", "state_reduction false", "[(0.0, 1, Ann), (1.0, 1, Ann), (0.0, 2, Bob)]"),
         ("reconfiguration", "Growing from three to five", "bugs +old_quorum_size", "[]"),
         ("review", "A replica catches up", "bugs +no_dedup", "[k = aba]"),
         ("pseudocode-tour", "Replica: a retry", "duplicate_request propose", "[(2, A), (3, A)]"),
