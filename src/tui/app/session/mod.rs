@@ -256,7 +256,7 @@ impl Session {
     }
 
     /// Returns `true` if a lesson's task is on screen, and has yet to be solved.
-    pub(super) fn has_open_task(&self) -> bool {
+    pub(crate) fn has_open_task(&self) -> bool {
         self.frame().is_some_and(|frame| frame.task().is_some())
     }
 

@@ -229,7 +229,7 @@ impl Workspace {
         let warning = replaced.filter(|old| old.title.as_str() != lesson.title.as_str()).map(|old| {
             format!(
                 "This lesson has the same id as \"{}\", so it replaces that lesson and takes over \
-                 its answers. ",
+                 its answers.",
                 old.title
             )
         });

@@ -22,7 +22,6 @@ use ratatui::widgets::Widget;
 use super::home;
 use crate::engine::protocol::MessageKind;
 use crate::engine::sim::Machine;
-use crate::lesson::LessonFrame;
 use crate::tui::app::{App, ClickTarget, Overlay, PanelSize, PanelTab, Session};
 use crate::tui::scene::picture::{MessageState, MessageView};
 use crate::tui::scene::{Scene, StatusLineTopic};
@@ -138,7 +137,7 @@ pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
             Some(message_list_section(&scene, &rows))
         }
         None if is_in_task(app) => {
-            // The solution may need a tenth message, for which no digit is left.
+            // The solution may need a message without a digit, such as a tenth one.
             let scene = app.scene()?;
             let is_deliverable =
                 |message: &&MessageView<'_>| message.state == MessageState::Deliverable;
@@ -226,7 +225,7 @@ fn is_body_above_narration(app: &App) -> bool {
 }
 
 fn is_in_task(app: &App) -> bool {
-    app.session().and_then(Session::frame).and_then(LessonFrame::task).is_some()
+    app.session().is_some_and(Session::has_open_task)
 }
 
 fn has_user_opened_panel(app: &App) -> bool {
