@@ -141,11 +141,18 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
 }
 
 #[test]
+fn plot_marks_a_reconfiguration() {
+    let directory = tempfile::tempdir().unwrap();
+    let arguments = ["export", "costs/6", "--step", "2", "--format", "text"];
+    let figure = paxoscope(directory.path(), &arguments).out;
+    assert!(figure.contains("4 s: reconfigure to 3 acceptors"), "{figure}");
+}
+
+#[test]
 fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
     let directory = tempfile::tempdir().unwrap();
     for (page, step, texts) in sample_in_debug_build([
         ("slides/29", "7", &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..]),
-        ("costs/6", "3", &["4 s: reconfigure to 3 acceptors"]),
         ("costs/4", "3", &["Latency", "6 s: A3 is slow", "12 s: A0 crashes"]),
         ("dueling-leaders/11", "1", &["0 s: timeout 100 ms", "7 s: adaptive back-off"]),
         ("garbage-collection/7", "3", &["14 s: set garbage_collection true"]),

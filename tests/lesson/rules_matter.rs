@@ -103,7 +103,7 @@ fn one_acceptor_is_not_a_majority() {
 }
 
 #[test]
-fn every_attack_on_a_forgetful_process_fails_once_the_field_is_on_disk() {
+fn attack_on_a_forgetful_acceptor_fails_once_the_field_is_on_disk() {
     for (title, field) in [
         ("Sell the seat twice", "acceptor.accepted"),
         ("Get Ann chosen too", "acceptor.ballot_num"),
@@ -111,6 +111,10 @@ fn every_attack_on_a_forgetful_process_fails_once_the_field_is_on_disk() {
         let errors = errors_after_change("stable-storage", title, &format!("stable +{field}"));
         assert!(errors.contains("is not met"), "{errors}");
     }
+}
+
+#[test]
+fn leader_that_saves_its_ballot_does_not_reuse_it() {
     let title = "A leader restarts";
     assert_changes_outcome("stable-storage", title, "stable +leader.ballot_num", "1.1");
 }
