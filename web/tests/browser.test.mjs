@@ -205,10 +205,10 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE }))
 }
 
 test("phone: a lesson's link stays in the address, and Back leaves it at once", async () => {
-  const page = await open("#roles", PHONE)
+  const page = await open("#introduction", PHONE)
   await page.tap("#toolbar .primary")
   await page.tap("#toolbar .primary")
-  assert.equal(page.url(), `${site.url}#roles`)
+  assert.equal(page.url(), `${site.url}#introduction`)
   await page.goBack()
   assert.equal(page.url(), "about:blank")
 })
@@ -492,9 +492,11 @@ async function tapAction(page, action) {
   if (verb !== "deliver") await tapInSight(page.locator("#toolbar button", { hasText: verb }))
   // A button says `p2b(none, 1) rejects 0.0` for `p2b(0, 1, to 0.0)`.
   const words = text => text.replace("none", "0").replace("rejects", "to").match(/[\w.]+/g).join(" ")
+  // A button says `p1b(0.1, 3 pvalues)` for a p1b whose list is too long for it.
+  const abridged = target.replace(/\[.+\]/, list => `${list.split("), (").length} pvalues`)
   const buttons = page.locator("#messages button")
   const labels = await buttons.allInnerTexts()
-  const index = labels.findIndex(label => words(label).includes(words(target)))
+  const index = labels.findIndex(label => [target, abridged].some(text => words(label).includes(words(text))))
   assert(index >= 0, `no button for "${action}" among ${labels.join(" | ")}`)
   await tapInSight(buttons.nth(index))
 }
