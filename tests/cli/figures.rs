@@ -154,8 +154,8 @@ fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
     for (page, step, texts) in sample_in_debug_build([
         ("slides/29", "7", &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..]),
         ("costs/4", "3", &["Latency", "6 s: A3 is slow", "12 s: A0 crashes"]),
-        ("dueling-leaders/11", "1", &["0 s: timeout 100 ms", "7 s: adaptive back-off"]),
-        ("garbage-collection/7", "3", &["14 s: set garbage_collection true"]),
+        ("dueling-leaders/12", "3", &["0 s: timeout 100 ms", "7 s: adaptive back-off"]),
+        ("garbage-collection/7", "1", &["14 s: set garbage_collection true"]),
     ]) {
         for view in ["cluster", "screen"] {
             let arguments = ["export", page, "--step", step, "--view", view, "--format", "text"];

@@ -69,9 +69,9 @@ fn pmax_applies_to_each_slot_separately() {
 
 #[test]
 fn promise_rules_out_lower_ballots() {
-    assert_changes_outcome("acceptors", "p1a with a lower ballot", "bugs +adopt_lower", "0.0");
+    assert_changes_outcome("acceptors", "A late p1a", "bugs +adopt_lower", "0.0");
     for (id, title, outcome) in [
-        ("acceptors", "p2a with a lower ballot", "[(0.0, 1, B), (0.1, 1, A)]"),
+        ("acceptors", "A late p2a", "[(0.0, 1, B), (0.1, 1, A)]"),
         ("leader-election", "Quorum intersection", "A"),
         ("safety", "Step 2: the promise", "A"),
         ("acceptors", "The acceptor's code", "[(0.0, 1, B), (0.1, 1, A)]"),
@@ -137,18 +137,28 @@ fn phase_1_of_a_new_configuration_finds_a_chosen_command() {
 }
 
 #[test]
+fn duel_goes_on_only_if_a_preempted_leader_retries_at_once() {
+    let id = "dueling-leaders";
+    let errors = errors_after_change(id, "Keep both buyers waiting", "on_preempted wait");
+    assert!(errors.contains("p1a"), "{errors}");
+    let errors = errors_after_change(id, "Can you restart the duel?", "on_preempted rescout");
+    assert!(errors.contains("must be unreachable"), "{errors}");
+}
+
+#[test]
 fn page_ends_differently_without_its_rule() {
     #[rustfmt::skip]
     let pages = [
         ("safety", "Step 3: pmax", "bugs +pmax_lowest", "[(1, B)]"),
         ("safety", "The base case", "bugs +overwrite_proposal", "[(1, B)]"),
         ("proposals", "A second proposal for the slot", "bugs +overwrite_proposal", "[(1, B)]"),
-        ("proposals", "The commander's code", "bugs +commander_quorum1", "[]"),
+        ("proposals", "The commander's code", "bugs +rejection_is_vote", "true"),
         ("log-gaps", "The window", "window 5", "[]"),
         ("log-gaps", "The replica's code", "bugs +no_repropose", "[(2, Ann)]"),
         ("log-gaps", "One command in two slots", "bugs +no_dedup", "[buyers = Ann,Ann,Bob,]"),
-        ("dueling-leaders", "A duel", "on_preempted wait", "0.0"),
-        ("dueling-leaders", "A false suspicion", "bugs +rejection_is_vote", "true"),
+        ("acceptors", "A2 is asked again", "bugs +keep_first_accepted", "[(0.0, 1, B)]"),
+        ("lost-message", "Ann asks again", "bugs +no_dedup", "[buyers = AnnAnn]"),
+        ("lost-message", "Ann's ticket, at last", "duplicate_request propose", "[Ann]"),
         ("stable-storage", "A replica forgets its log", "bugs +overwrite_proposal", "[(1, Cleo)]"),
         ("costs", "What an acceptor must keep", "state_reduction false", "[(0.0, 1, Ann), (1.0, 1, Ann), (0.0, 2, Bob)]"),
         ("reconfiguration", "Growing from three to five", "bugs +old_quorum_size", "[]"),
@@ -159,7 +169,7 @@ fn page_ends_differently_without_its_rule() {
         ("pseudocode-tour", "Replica: a decision", "bugs +no_repropose", "[]"),
         ("pseudocode-tour", "The same step, with the line fixed", "bugs +adopt_lower", "0.0"),
         ("common-bugs", "A client waits forever", "bugs -no_repropose", "[(2, B)]"),
-        ("garbage-collection", "An empty list is ambiguous", "bugs +hide_gc_slot", "[(1, B)]"),
+        ("garbage-collection", "What an acceptor must remember", "bugs +hide_gc_slot", "[(1, Cleo)]"),
     ];
     for (id, title, option, outcome) in pages {
         assert_changes_outcome(id, title, option, outcome);

@@ -545,7 +545,7 @@ fn broken_file_leaves_the_open_lesson_and_its_stored_version_alone() {
 fn primary_button_makes_progress_but_never_chooses_for_the_user() {
     for (link, keys, label) in [
         ("#fixture/2", "esc", "tap a message"),
-        ("#lost-message/4", "esc", "resend"),
+        ("#lost-message/3", "esc", "resend"),
         ("#stable-storage/5", "esc", "your move"),
         ("#stable-storage/5", "c", "cancel"),
         ("#sandbox", "!", "close"),

@@ -305,8 +305,9 @@ impl LogRule {
                 "proposals"
             }
             Self::HighestReportedCommand => "preemption",
-            Self::ApplyOnce => "lost-message",
-            Self::ApplyChosen | Self::ApplyInOrder | Self::ResumeAfterChosen => "log-gaps",
+            Self::ApplyOnce | Self::ApplyChosen | Self::ApplyInOrder | Self::ResumeAfterChosen => {
+                "log-gaps"
+            }
         }
     }
 }

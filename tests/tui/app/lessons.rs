@@ -508,6 +508,6 @@ fn space_reopens_a_deck_from_a_file_after_an_accidental_quit() {
 #[test]
 fn replica_that_missed_the_last_decisions_asks_for_nothing() {
     let mut tui = Tui::lesson(&lesson("lost-message"));
-    tui.press("j").pick("What a replica can ask for");
+    tui.press("j").pick("A loss that nobody notices");
     tui.press("page-down").shows("R1 has nothing to resend.");
 }

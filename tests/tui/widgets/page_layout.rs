@@ -66,7 +66,7 @@ fn mistake_in_a_task_keeps_the_boxes_and_the_goal() {
 fn lesson_on_garbage_collection_shows_the_pvalues_to_be_collected() {
     let tui = Tui::lesson(&lesson("garbage-collection"));
     let contents = without_whitespace(&DrawnScreen::of(&tui).box_contents(AcceptorId(0).into()));
-    assert!(contents.contains("⟨0.0,1,A⟩,⟨0.0,2,B⟩"), "{contents}");
+    assert!(contents.contains("⟨0.0,1,Ann⟩,⟨0.0,2,Bob⟩"), "{contents}");
 }
 
 #[test]
@@ -91,13 +91,12 @@ fn box_shows_a_pvalue_even_if_its_command_name_has_to_be_shortened() {
 #[test]
 fn vote_grid_and_header_are_about_the_slot_of_the_task() {
     let mut tui = page("proposals", "Get B chosen in four deliveries");
-    tui.shows("Slot 2: accepted by").does_not_show("slot 1: A is chosen");
+    tui.shows("Slot 2: accepted by").shows("no votes yet").does_not_show("slot 1: A is chosen");
     tui.press_until("page-down", 9, |tui| !tui.is_in_task());
     tui.shows("Slot 2: accepted by").shows("slot 2: B is chosen");
 
     // This task's goal names no slot, so the slot comes from its solution.
     page("costs", "Is the repeated work needed?").shows("Slot 1: accepted by");
-    page("lost-message", "Get A performed twice").shows("no votes yet");
 }
 
 #[test]
