@@ -368,9 +368,9 @@ impl App {
     }
 
     fn apply_options(&mut self, values: &OptionsMenuValues) -> UpdateResult {
-        self.shows_outcome = values.shows_outcome;
         let was_timed = self.is_timed();
         let follow_up = options::apply(&mut self.workspace, values)?;
+        self.shows_outcome = values.shows_outcome;
         if self.is_timed() && !was_timed {
             self.panel.select_tab(PanelTab::Costs);
         }

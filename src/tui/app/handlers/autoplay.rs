@@ -9,11 +9,12 @@ use crate::tui::app::workspace::Workspace;
 
 /// Starts or pauses autoplay. In a lesson, autoplay uses a copy of the page's run.
 pub(crate) fn toggle(workspace: &mut Workspace) -> Result<(), InputError> {
-    workspace.session_mut()?.set_choosing_messages_by_hand(false);
     workspace.change_run_or_fork(|play| {
         play.toggle_autoplay();
         Ok(())
-    })
+    })?;
+    workspace.session_mut()?.set_choosing_messages_by_hand(false);
+    Ok(())
 }
 
 /// Changes the speed of autoplay. The header shows the speed only while the run plays, so a paused

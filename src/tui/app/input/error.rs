@@ -70,9 +70,6 @@ pub(crate) enum InputError {
     #[error("{0}")]
     NoNextAction(String),
 
-    #[error("No milestone came within {0} steps.")]
-    NoMilestone(usize),
-
     // Changing a run.
     // `h` heals the links, but is also a common guess for help.
     #[error("No link is cut. Press <kbd>?</kbd> for help.")]

@@ -397,7 +397,9 @@ impl Session {
             self.selector.set_choosing_by_hand(false);
         }
         match &mut self.mode {
-            Mode::FreePlay(play) => navigation::handle_move(play, movement),
+            Mode::FreePlay(_) => {
+                self.change_free_play(|play| navigation::handle_move(play, movement))
+            }
             Mode::Guided(guide) => guide.handle_move(movement, animates_plots),
         }
     }
@@ -421,16 +423,20 @@ impl Session {
         self.selector = MessageSelector::default();
     }
 
-    /// Applies `change` to free play. A lesson has to be [forked](Self::fork) first.
+    /// Applies `change` to free play, which stays as it was if `change` fails. A lesson has to be
+    /// [forked](Self::fork) first.
     pub(super) fn change_free_play<T>(
         &mut self,
         change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
     ) -> Result<T, InputError> {
         self.selector.deselect();
-        match &mut self.mode {
-            Mode::FreePlay(play) => change(play),
-            Mode::Guided(_) => unreachable!("a lesson is forked before its run is changed"),
-        }
+        let Mode::FreePlay(play) = &mut self.mode else {
+            unreachable!("a lesson is forked before its run is changed");
+        };
+        let mut changed = play.clone();
+        let result = change(&mut changed)?;
+        *play = changed;
+        Ok(result)
     }
 
     /// Applies `actions` to the lesson's open task, provided that it allows them. One undo reverts

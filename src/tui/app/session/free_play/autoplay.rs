@@ -8,7 +8,7 @@ use crate::tui::app::cycle::CycleDirection;
 /// Whether autoplay is on, and how long it has waited for the next step.
 ///
 /// A pause keeps the time waited, so that the virtual time on screen doesn't jump back.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Autoplay {
     is_on: bool,
     /// The time waited, multiplied by the speed: one real second at 2× counts as two.

@@ -103,20 +103,22 @@ fn check_can_go_back(play: &FreePlay) -> Result<(), InputError> {
     Ok(())
 }
 
+/// Takes steps up to the next milestone. Only the first step can be refused. If the run ends before
+/// a milestone, the steps up to there are kept, and a notice says why it ends.
 fn go_to_next_milestone(play: &mut FreePlay) -> Result<Option<String>, InputError> {
-    for _ in 0..MAX_STEPS_TO_MILESTONE {
-        play.take_next_step()?;
+    play.take_next_step()?;
+    for _ in 1..MAX_STEPS_TO_MILESTONE {
         if is_at_milestone_or_caption(play.run()) {
             return Ok(milestone_notice(play));
         }
-        if play.next_action().is_none() {
+        if is_timed_run_stuck_for_good(play.run()) {
             return Ok(Some(play.why_no_next_step()));
         }
-        if is_timed_run_stuck_for_good(play.run()) {
-            return Err(InputError::NoNextAction(play.why_no_next_step()));
+        if let Err(reason) = play.take_next_step() {
+            return Ok(Some(reason.to_string()));
         }
     }
-    Err(InputError::NoMilestone(MAX_STEPS_TO_MILESTONE))
+    Ok(Some(format!("No milestone came within {MAX_STEPS_TO_MILESTONE} steps.")))
 }
 
 fn go_to_previous_milestone(play: &mut FreePlay) -> Result<Option<String>, InputError> {

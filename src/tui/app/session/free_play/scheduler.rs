@@ -10,6 +10,7 @@ use crate::engine::sim::{Action, CommandSubmissionMode};
 use crate::engine::timeline::{RunTree, next_timed_action, suggested_action};
 
 /// The next step and its time, as [`Self::pick_next_step`] last picked them.
+#[derive(Clone)]
 pub(super) struct Scheduler {
     submission_mode: CommandSubmissionMode,
     next_action: Option<Action>,

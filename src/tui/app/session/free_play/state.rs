@@ -30,6 +30,7 @@ const MAX_STEPS_PER_TICK: usize = 200;
 ///
 /// After every change to the run, it reveals any hidden process that the steps involve, and
 /// restarts autoplay's wait for the next step.
+#[derive(Clone)]
 pub(crate) struct FreePlay {
     title: String,
     stepper: Stepper,
@@ -165,10 +166,8 @@ impl FreePlay {
     /// Takes the immediate steps of `plan`, and records its queued steps for the user to step
     /// through. If the plan has captions to read, pauses autoplay.
     pub(crate) fn apply_plan(&mut self, plan: &Plan) -> Result<(), InputError> {
-        let result = self.stepper.apply_plan(plan, self.virtual_time());
-        // Do this even after an error, because the actions before the failed one have been taken.
+        self.stepper.apply_plan(plan, self.virtual_time())?;
         self.after_run_change(chain(&plan.immediate, &plan.queued));
-        result?;
         if !plan.captions.is_empty() {
             self.pause();
         }

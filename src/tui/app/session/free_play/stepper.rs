@@ -8,6 +8,7 @@ use crate::engine::timeline::{NodeId, Plan, RunTree};
 use crate::tui::app::input::InputError;
 
 /// A run and its next step. Every method that moves or extends the run picks the next step again.
+#[derive(Clone)]
 pub(super) struct Stepper {
     run: RunTree,
     scheduler: Scheduler,

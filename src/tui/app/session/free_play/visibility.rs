@@ -13,6 +13,7 @@ use crate::engine::protocol::{Cluster, MessageKind, ProcessId};
 use crate::engine::sim::{Action, Envelope, ProcessField};
 
 /// What is visible, and where the run comes from. Nothing that has been revealed is hidden again.
+#[derive(Clone)]
 pub(super) struct Visibility {
     view: ViewOptions,
     origin: Origin,
