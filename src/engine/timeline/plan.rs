@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use super::run_tree::RunTree;
 use crate::engine::sim::Action;
 
 /// The steps that are to follow the current state of a run.
@@ -31,18 +30,6 @@ impl Plan {
     /// Returns the plan in which the first `count` of `actions` are applied right away.
     pub fn split_at(mut actions: Vec<Action>, count: usize) -> Self {
         Self { queued: actions.split_off(count.min(actions.len())), ..Self::immediate(actions) }
-    }
-
-    /// Returns a plan that queues the steps ahead of the current state of `run`, with their
-    /// captions. These are the steps that redo would replay.
-    pub fn of_steps_ahead(run: &RunTree) -> Self {
-        let mut plan = Self::default();
-        let nodes = (run.step_number() + 1..).map_while(|step| run.node_at_step(step));
-        for (index, node) in nodes.enumerate() {
-            plan.queued.extend(run.action_at_node(node).cloned());
-            plan.captions.extend(run.caption_at_node(node).map(|text| (index, text.to_owned())));
-        }
-        plan
     }
 
     /// Adds `text` to the caption of the last queued step.

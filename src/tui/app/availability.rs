@@ -83,7 +83,7 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
         {
             Err(InputError::NothingToDeliver)
         }
-        AppCommand::ToggleDuel => Ok(plan_duel_toggle(input.run.state()).map(drop)?),
+        AppCommand::ToggleDuel => Ok(plan_duel_toggle(input.run).map(drop)?),
         AppCommand::StartRivalCommands => Ok(plan_rival_commands(input.run).map(drop)?),
         AppCommand::Heal if !world.has_network_fault() => Err(InputError::NoLinkIsCut),
         AppCommand::Open(Menu::Submit) if world.cluster().clients == 0 => Err(InputError::NoClient),

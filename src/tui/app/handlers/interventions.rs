@@ -7,13 +7,13 @@
 use std::collections::BTreeSet;
 
 use crate::engine::protocol::LeaderId;
-use crate::engine::sim::{Action, Envelope, Machine, plan_preemption};
+use crate::engine::sim::{Action, Envelope, Machine};
 use crate::engine::timeline::Plan;
 use crate::tui::app::availability::counterexample_to_suggest;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::input::targeted_commands::{
-    is_duel_on, isolation_action, leader_on, plan_duel_toggle, plan_rival_commands,
+    is_duel_on, isolation_action, leader_on, plan_duel_toggle, plan_rival_commands, plan_takeover,
 };
 use crate::tui::app::session::free_play::{FreePlay, options};
 use crate::tui::app::workspace::Workspace;
@@ -73,13 +73,10 @@ fn is_leader_crash(action: &Action) -> bool {
     matches!(*action, Action::Crash(machine) if leader_on(machine).is_ok())
 }
 
-/// Takes the first step by which a rival takes over from `leader`, and queues the remaining steps.
+/// Takes the first step by which a rival takes over from `leader`. Outside timed mode, queues the
+/// remaining steps.
 pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> UpdateResult {
-    let steps = plan_preemption(play.run().world(), leader)?;
-    if steps.is_empty() {
-        return Err(InputError::AlreadyPreempted);
-    }
-    play.apply_plan(&Plan::split_at(steps, 1))?;
+    play.apply_plan(&plan_takeover(play.run(), leader)?)?;
     Ok(FollowUp::Nothing)
 }
 
@@ -120,8 +117,9 @@ pub(crate) fn isolate(workspace: &mut Workspace, side: &BTreeSet<Machine>) -> Up
 }
 
 pub(crate) fn toggle_duel(play: &mut FreePlay) -> UpdateResult {
-    play.apply_plan(&plan_duel_toggle(play.run().state())?)?;
-    if is_duel_on(play.run().world()) {
+    let was_on = is_duel_on(play.run());
+    play.apply_plan(&plan_duel_toggle(play.run())?)?;
+    if !was_on {
         return Ok(FollowUp::notice(
             "Two leaders compete for an open slot. <kbd>Space</kbd> follows the duel; <kbd>D</kbd> ends it.",
         ));

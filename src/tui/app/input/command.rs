@@ -249,6 +249,12 @@ pub(crate) enum ImpossibleChange {
     EmptySide,
     #[error("A duel needs a client, a replica, and two leaders that can reach a quorum.")]
     CannotStartDuel,
+    #[error("Can't set up a duel after a reconfiguration. Go back to before it.")]
+    DuelAfterReconfiguration,
+    #[error("Can't set up rival commands after a reconfiguration. Go back to before it.")]
+    RivalCommandsAfterReconfiguration,
+    #[error("Rival commands can't follow the clock. Press <kbd>t</kbd> to turn timed mode off.")]
+    RivalCommandsInTimedMode,
     #[error("End the duel first: press <kbd>D</kbd>.")]
     DuelIsOn,
     #[error("Can't set up rival commands: {0}.")]

@@ -10,14 +10,16 @@ use std::collections::BTreeSet;
 use itertools::{Itertools, chain};
 
 use super::command::{AppCommand, ImpossibleChange, NodeTargets, TargetedCommand, Targets};
+use super::error::InputError;
 use super::key::{KeyGroup, KeyScope};
 use crate::engine::protocol::{
     Ballot, CommandId, Leader, LeaderId, Message, OnPreempted, Phase, ProcessId, ProtocolOptions,
     Slot,
 };
 use crate::engine::sim::{
-    Action, ClientRequest, CommandArgument, DirectProposal, Envelope, Machine, OptionChange,
-    Partition, ProcessRef, State, World, next_client_request,
+    Action, BackOff, ClientRequest, CommandArgument, DirectProposal, Envelope, Machine,
+    OptionChange, Partition, ProcessRef, State, World, next_client_request, pick_rival,
+    plan_preemption,
 };
 use crate::engine::timeline::{Plan, RivalCommands, RunTree};
 
@@ -284,9 +286,27 @@ pub(crate) fn isolation_action(
     Ok(action_to_also_cut(world, links))
 }
 
-/// Returns `true` if preempted leaders retry at once, as in Figure 7 of the PMMC paper.
-pub(crate) fn is_duel_on(world: &World) -> bool {
-    world.context().options.on_preempted == OnPreempted::Rescout
+/// Returns `true` if preempted leaders retry at once: by the protocol's option, as in Figure 7 of
+/// the PMMC paper, or by the back-off of timed mode.
+pub(crate) fn is_duel_on(run: &RunTree) -> bool {
+    let has_no_back_off =
+        run.clock().is_some_and(|clock| clock.settings().back_off == BackOff::AtOnce);
+    has_no_back_off || run.world().context().options.on_preempted == OnPreempted::Rescout
+}
+
+/// Plans the steps by which a rival takes over from `leader`. In timed mode, that is only the
+/// start of the rival's election.
+pub(crate) fn plan_takeover(run: &RunTree, leader: LeaderId) -> Result<Plan, InputError> {
+    let world = run.world();
+    let steps = plan_preemption(world, leader)?;
+    if steps.is_empty() {
+        return Err(InputError::AlreadyPreempted);
+    }
+    if run.clock().is_none() {
+        return Ok(Plan::split_at(steps, 1));
+    }
+    let ballot = Ballot { seqnum: first_unused_round(world), leader: pick_rival(world, leader)? };
+    Ok(Plan::immediate(vec![Action::StartElectionWith(ballot)]))
 }
 
 /// Plans the start of a duel or, if one is on, its end.
@@ -294,10 +314,13 @@ pub(crate) fn is_duel_on(world: &World) -> bool {
 /// Once two leaders have a command to propose, the duel needs no further help: by default, an
 /// election's messages are delivered before the other leader's p2a messages. With a slow leader, or
 /// with the random delays of timed mode, a p2a may get through.
-pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, ImpossibleChange> {
-    let world = &state.world;
-    if is_duel_on(world) {
+pub(crate) fn plan_duel_toggle(run: &RunTree) -> Result<Plan, ImpossibleChange> {
+    let (state, world) = (run.state(), run.world());
+    if is_duel_on(run) {
         return Ok(Plan::immediate(actions_to_set_on_preempted(world, OnPreempted::Wait)));
+    }
+    if world.context().has_reconfiguration_request() {
+        return Err(ImpossibleChange::DuelAfterReconfiguration);
     }
     let configuration = world.current_configuration();
     let mut contenders = world.cluster().leaders().filter(|&id| {
@@ -330,8 +353,8 @@ pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, ImpossibleChange> 
     actions.push(Action::StartElectionWith(Ballot { seqnum, leader: second }));
     let mut plan = Plan::immediate(actions);
     // A p2a that is already in flight would be delivered before the new p1a messages, and the slot
-    // would be decided. Queue the p1a messages ahead of it.
-    if unchosen_proposal.is_some() {
+    // would be decided. Queue the p1a messages ahead of it, unless the clock picks the steps.
+    if unchosen_proposal.is_some() && run.clock().is_none() {
         plan.queued = p1a_deliveries(world.clone(), &plan.immediate, second);
     }
     Ok(plan)
@@ -386,7 +409,13 @@ fn submit_new_command(world: &World) -> Option<Action> {
 
 /// Plans a takeover in which the two leaders want different commands.
 pub(crate) fn plan_rival_commands(run: &RunTree) -> Result<RivalCommands, ImpossibleChange> {
-    if is_duel_on(run.world()) {
+    if run.world().context().has_reconfiguration_request() {
+        return Err(ImpossibleChange::RivalCommandsAfterReconfiguration);
+    }
+    if run.clock().is_some() {
+        return Err(ImpossibleChange::RivalCommandsInTimedMode);
+    }
+    if is_duel_on(run) {
         return Err(ImpossibleChange::DuelIsOn);
     }
     Ok(RivalCommands::plan(run)?)

@@ -52,7 +52,7 @@ fn navigation_hints(play: &FreePlay) -> Vec<KeyHint> {
 
 fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
     let mut hints = Vec::new();
-    if is_duel_on(play.run().world()) {
+    if is_duel_on(play.run()) {
         hints.push(KeyHint::labeled(AppCommand::ToggleDuel, "end duel"));
     }
     if play.is_timed() {

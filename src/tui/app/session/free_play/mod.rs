@@ -7,7 +7,7 @@
 //!
 //! Steps that the program works out in advance, such as those of a takeover, are a `Plan`.
 //! [`FreePlay::apply_plan`] records them ahead of the current step, for the user to step through.
-//! In timed mode, each planned message still takes its time to arrive.
+//! In timed mode the clock picks the steps, so a takeover or a duel is only started.
 //!
 //! [`FreePlay`] combines three independent parts: a `Stepper` (the run and its next step), a
 //! `Visibility` (which processes and fields are shown) and `Autoplay`. The public modules are plain

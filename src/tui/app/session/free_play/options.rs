@@ -109,7 +109,7 @@ pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
 /// Returns the notice after a reset. `location` says where the earlier run can be found.
 pub(crate) fn reset_notice(play: &FreePlay, location: &str) -> String {
     let notice = format!("Started over with the same settings. The earlier run is {location}.");
-    let duel = is_duel_on(play.run().world())
+    let duel = is_duel_on(play.run())
         .then(|| "Preempted leaders still retry at once: <kbd>D</kbd> ends that.".to_owned());
     chain!([notice], duel, unsafe_settings_reminder(play)).join(" ")
 }

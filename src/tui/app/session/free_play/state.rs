@@ -222,8 +222,9 @@ impl FreePlay {
         if is_on != self.is_timed() {
             self.visibility.switch_to_sandbox_layout();
         }
-        let remaining_steps = self.stepper.set_timing(timing, is_on)?;
-        self.apply_plan(&remaining_steps)
+        self.stepper.set_timing(timing, is_on)?;
+        self.after_run_change([]);
+        Ok(())
     }
 
     pub(crate) const fn is_playing(&self) -> bool {

@@ -12,27 +12,17 @@ use crate::tui::app::input::InputError;
 pub(super) struct Stepper {
     run: RunTree,
     scheduler: Scheduler,
-    /// The steps that the latest [`Plan`] has queued.
-    queued: Option<QueuedSteps>,
     /// The settings of timed mode, which are remembered while it is off.
     timing: TimingSettings,
     /// Whether the user has just taken a step in place of the steps that were ahead.
     has_started_branch: bool,
 }
 
-/// Future steps that a plan has already recorded in the run. Space takes them, like a redo.
-#[derive(Clone, Copy)]
-struct QueuedSteps {
-    /// The number of the step that precedes the first queued step.
-    after_step: u32,
-    last_node: NodeId,
-}
-
 impl Stepper {
     pub(super) fn new(run: RunTree, submission_mode: CommandSubmissionMode) -> Self {
         let timing = run.clock().map(Clock::settings).cloned().unwrap_or_default();
         let scheduler = Scheduler::new(submission_mode);
-        let mut stepper = Self { run, scheduler, queued: None, timing, has_started_branch: false };
+        let mut stepper = Self { run, scheduler, timing, has_started_branch: false };
         stepper.settle();
         stepper
     }
@@ -82,26 +72,30 @@ impl Stepper {
     }
 
     /// Takes the immediate steps of `plan`, grouped so that one undo reverts them all, and queues
-    /// the others. Stops at the first action that fails.
+    /// the others. In timed mode, they all happen `now`. After an error, the run is half changed.
     pub(super) fn apply_plan(
         &mut self,
         plan: &Plan,
         now: Option<Duration>,
     ) -> Result<(), InputError> {
         let (step_before, old_end) = (self.run.step_number(), self.last_step_ahead());
-        let mut result =
-            plan.immediate.iter().try_for_each(|action| self.record_action_of_plan(action, now));
+        for action in &plan.immediate {
+            self.record(action, now)?;
+        }
         self.run.group_steps_since(step_before);
         self.has_started_branch = self.has_replaced(old_end);
 
         // Steps are queued by taking them and then rewinding. That way they are saved with the run.
         let position = self.run.current_node_id();
-        if result.is_ok() {
-            result = self.record_queued_steps(plan, now);
+        for (index, action) in plan.queued.iter().enumerate() {
+            self.record(action, now)?;
+            if let Some(caption) = plan.captions.get(&index) {
+                self.set_caption(caption);
+            }
         }
         self.run.jump(position);
         self.settle();
-        result
+        Ok(())
     }
 
     /// Returns the settings of timed mode, even while it is off.
@@ -109,24 +103,16 @@ impl Stepper {
         self.run.clock().map_or(&self.timing, Clock::settings)
     }
 
-    /// Sets the timing of future steps. Queued steps were recorded with the old timing, so if the
-    /// user is partway through a plan, returns the rest of the plan for the caller to queue again.
+    /// Sets the timing of new steps.
     pub(super) fn set_timing(
         &mut self,
         timing: TimingSettings,
         is_timed: bool,
-    ) -> Result<Plan, InputError> {
-        let clock_settings = is_timed.then(|| timing.clone());
-        let has_changed = clock_settings.as_ref() != self.run.clock().map(Clock::settings);
-        let remaining_steps = if has_changed && self.are_all_steps_ahead_queued() {
-            Plan::of_steps_ahead(&self.run)
-        } else {
-            Plan::default()
-        };
-        self.run.set_timing(clock_settings)?;
+    ) -> Result<(), InputError> {
+        self.run.set_timing(is_timed.then(|| timing.clone()))?;
         self.timing = timing;
         self.settle();
-        Ok(remaining_steps)
+        Ok(())
     }
 
     fn last_step_ahead(&self) -> Option<NodeId> {
@@ -154,42 +140,5 @@ impl Stepper {
         // The step may be shared with an older branch, whose undo group must not go on from it.
         self.run.split_undo_group();
         Ok(())
-    }
-
-    fn record_queued_steps(
-        &mut self,
-        plan: &Plan,
-        now: Option<Duration>,
-    ) -> Result<(), InputError> {
-        let after_step = self.run.step_number();
-        for (index, action) in plan.queued.iter().enumerate() {
-            self.record_action_of_plan(action, now)?;
-            self.queued = Some(QueuedSteps { after_step, last_node: self.run.current_node_id() });
-            if let Some(caption) = plan.captions.get(&index) {
-                self.set_caption(caption);
-            }
-        }
-        Ok(())
-    }
-
-    /// Applies an `action` of a plan. In timed mode, a delivery waits until its message has
-    /// arrived.
-    fn record_action_of_plan(
-        &mut self,
-        action: &Action,
-        now: Option<Duration>,
-    ) -> Result<(), InputError> {
-        let arrival = match (action, self.run.clock()) {
-            (Action::Deliver(envelope), Some(clock)) => clock.arrival_time(envelope),
-            _ => None,
-        };
-        self.record(action, arrival.max(now))
-    }
-
-    /// Returns `true` if all steps ahead of the current one were queued by the latest plan.
-    fn are_all_steps_ahead_queued(&self) -> bool {
-        self.queued.is_some_and(|queued| {
-            queued.after_step <= self.run.step_number() && queued.last_node == self.run.branch_end()
-        })
     }
 }
