@@ -166,6 +166,11 @@ impl RunTree {
         has_moved
     }
 
+    /// Returns `true` if the next step begins the change that was undone last.
+    pub fn is_before_undone_change(&self) -> bool {
+        self.undone_change.is_some_and(|node| self.redo_node() == Some(node))
+    }
+
     /// Moves forward over the next step or group. Returns `false` at the end of the branch.
     pub fn redo(&mut self) -> bool {
         let has_moved = self.forward();
@@ -197,7 +202,8 @@ impl RunTree {
         }
     }
 
-    pub(super) fn continues_undo_group(&self, node: NodeId) -> bool {
+    /// Returns `true` if the step that leads to `node` is undone together with the step before it.
+    pub fn continues_undo_group(&self, node: NodeId) -> bool {
         self.nodes[node].undo_position == UndoGroupPosition::Continuation
     }
 }

@@ -133,9 +133,10 @@ pub enum Move {
     /// Page Down, which a presenter's clicker sends. Like [`Self::Step`], but doesn't wait for the
     /// answer to a question.
     ClickerNext,
-    /// Page Up, which undoes [`Self::ClickerNext`].
+    /// Page Up, the reverse of [`Self::ClickerNext`]. In a run, it goes back one step, and a fault
+    /// stays ahead to be replayed.
     ClickerBack,
-    /// Go back one step, or decrease the selected value.
+    /// Go back one step, or undo a change such as a fault. In a menu, decrease a value.
     Back,
     /// Redo a recorded step, or take a new one if there is none. In a menu, increase a value.
     Forward,

@@ -77,7 +77,7 @@ const OTHER_BINDINGS: &[KeyBinding] = {
         bind(Key::Left,     Go(Move::Back),                 Step,     "back",           "back one step, undo"),
         bind(Key::Right,    Go(Move::Forward),              Step,     "forward",        "forward one step"),
         bind(Key::PageDown, Go(Move::ClickerNext),          Step,     "next",           "next (clicker)"),
-        bind(Key::PageUp,   Go(Move::ClickerBack),          Step,     "back",           "back (clicker)"),
+        bind(Key::PageUp,   Go(Move::ClickerBack),          Step,     "back",           "back without undo"),
         bind(Char('>'),     Go(Move::NextMilestone),        Step,     "next milestone", "next milestone"),
         bind(Char('<'),     Go(Move::PreviousMilestone),    Step,     "last milestone", "previous milestone"),
         bind(Key::Home,     Go(Move::First),                Step,     "first step",     "first step"),

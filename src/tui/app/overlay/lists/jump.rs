@@ -70,7 +70,7 @@ fn other_runs<'a>(
 
 /// Returns entries for the start of the run and for the current branch's events, such as crashes.
 fn event_entries(play: &FreePlay) -> Vec<PickerEntry> {
-    let start = play.first_step();
+    let start = play.home_step();
     let marks = play.run().marks();
     let newest = &marks[marks.len().saturating_sub(MAX_ENTRIES)..];
     let mut events = vec![(start, "Start".to_owned())];

@@ -6,7 +6,7 @@
 use super::FreePlay;
 use super::options::{actions_to_set_options, latest_settings, reset_notice};
 use crate::engine::narration::Milestone;
-use crate::engine::sim::Progress;
+use crate::engine::sim::{Action, ActionClass, Progress};
 use crate::engine::timeline::{Plan, RunTree};
 use crate::tui::app::input::{AppCommand, InputError, Move};
 
@@ -46,16 +46,19 @@ pub(crate) fn handle_move(
     match movement {
         Move::Forward if play.run().steps_ahead() > 0 => play.navigate(|run| _ = run.redo()),
         Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => play.take_next_step()?,
-        Move::Back | Move::ClickerBack => {
+        Move::Back => return undo(play),
+        Move::ClickerBack => {
             check_can_go_back(play)?;
-            play.navigate(|run| _ = run.undo());
+            play.navigate(|run| _ = run.back());
         }
         Move::First => {
             if let Some(verdict) = play.checker_verdict_if_at_start() {
                 return Ok(Some(verdict.to_owned()));
             }
-            check_can_go_back(play)?;
-            play.seek(play.first_step());
+            if play.run().step_number() <= play.home_step() {
+                return Err(InputError::AtFirstStep);
+            }
+            play.seek(play.home_step());
         }
         Move::Last if play.run().steps_ahead() > 0 => play.navigate(RunTree::jump_to_end),
         Move::Last if play.next_action().is_some() => return Err(InputError::AtLastRecordedStep),
@@ -96,6 +99,15 @@ fn reset(play: &mut FreePlay) -> Result<Option<String>, InputError> {
     Ok(Some(reset_notice(play, "in the jump list (<kbd>j</kbd>)")))
 }
 
+/// Goes back over the last step or change. Returns a notice if that has undone a change.
+fn undo(play: &mut FreePlay) -> Result<Option<String>, InputError> {
+    check_can_go_back(play)?;
+    play.navigate(|run| _ = run.undo());
+    let notice =
+        "That change is undone, so <kbd>Space</kbd> leaves it out. <kbd>→</kbd> brings it back.";
+    Ok(play.run().is_before_undone_change().then(|| notice.to_owned()))
+}
+
 fn check_can_go_back(play: &FreePlay) -> Result<(), InputError> {
     if play.run().step_number() <= play.first_step() {
         return Err(InputError::AtFirstStep);
@@ -108,7 +120,7 @@ fn check_can_go_back(play: &FreePlay) -> Result<(), InputError> {
 fn go_to_next_milestone(play: &mut FreePlay) -> Result<Option<String>, InputError> {
     play.take_next_step()?;
     for _ in 1..MAX_STEPS_TO_MILESTONE {
-        if is_at_milestone_or_caption(play.run()) {
+        if is_at_stop(play.run()) {
             return Ok(milestone_notice(play));
         }
         if is_timed_run_stuck_for_good(play.run()) {
@@ -126,21 +138,47 @@ fn go_to_previous_milestone(play: &mut FreePlay) -> Result<Option<String>, Input
     let first_step = play.first_step();
     play.navigate(|run| {
         run.back();
-        while run.step_number() > first_step && !is_at_milestone_or_caption(run) {
+        while run.step_number() > first_step && !is_at_stop(run) {
             run.back();
         }
     });
     Ok(milestone_notice(play))
 }
 
-fn is_at_milestone_or_caption(run: &RunTree) -> bool {
+/// Returns `true` if `>` and `<` stop here: at a milestone, a caption, a fault or a repair.
+fn is_at_stop(run: &RunTree) -> bool {
     let is_milestone = match run.last_step().and_then(Milestone::of) {
         // In timed mode, timers retransmit all the time, so stopping there would be noise.
         Some(Milestone::Retransmission(_)) => run.clock().is_none(),
         Some(_) => true,
         None => false,
     };
-    is_milestone || run.caption().is_some()
+    is_milestone || run.caption().is_some() || is_at_fault_or_repair(run)
+}
+
+/// Returns `true` if the last step is a fault or a repair, or changes an option such as a bug.
+fn is_at_fault_or_repair(run: &RunTree) -> bool {
+    let Some(action) = run.last_action() else {
+        return false;
+    };
+    match action.class() {
+        ActionClass::Crash(_)
+        | ActionClass::Restart(_)
+        | ActionClass::LinkCut
+        | ActionClass::Slowdown(_)
+        | ActionClass::NetworkRepair
+        | ActionClass::Duplication(_) => true,
+        // In timed mode, the network also loses messages at random, so stop only at the user's.
+        ActionClass::Loss(_) => {
+            let node = run.current_node_id();
+            run.time_at_node(node).is_none() || run.is_in_undo_group(node)
+        }
+        ActionClass::OptionChangeOrWait => *action != Action::Wait,
+        ActionClass::ProcessInitiative(_)
+        | ActionClass::Retransmission(_)
+        | ActionClass::Ping(_)
+        | ActionClass::Delivery(_) => false,
+    }
 }
 
 /// Returns a notice if the last step was a reconfiguration. Any other milestone is evident from the

@@ -114,6 +114,24 @@ impl FreePlay {
         self.origin().experiment_start().unwrap_or(0)
     }
 
+    /// Returns the step that Home goes to: the first step or, if the run opens with changes of
+    /// options, the last of them. A branch from there keeps a bug that was picked at the start.
+    pub(crate) fn home_step(&self) -> u32 {
+        let run = self.run();
+        let opens_run = |&step: &u32| {
+            let follows_caption =
+                run.node_at_step(step - 1).is_some_and(|node| run.caption_at_node(node).is_some());
+            let action = run.step_at(step).map(|step| &step.action);
+            matches!(action, Some(Action::SetOption(_))) && !follows_caption
+        };
+        // A duel begins by setting an option, but is one change together with its elections.
+        let ends_change = |&step: &u32| {
+            !run.node_at_step(step + 1).is_some_and(|next| run.continues_undo_group(next))
+        };
+        let opening = (self.first_step() + 1..=run.step_number()).take_while(opens_run);
+        opening.filter(ends_change).last().unwrap_or_else(|| self.first_step())
+    }
+
     pub(crate) const fn is_experiment(&self) -> bool {
         self.origin().experiment_start().is_some()
     }
