@@ -95,7 +95,7 @@ pub struct Autosave {
     /// The number of steps in all branches.
     pub steps: usize,
     /// Whether [`Scenario::names`] skips a name. For example, replaying a run in a smaller cluster
-    /// may drop command B, which leaves A and C. Resetting such a run discards the names.
+    /// may drop command B, which leaves A and C. A new run from this one discards the names.
     #[serde(rename = "skips_names", skip_serializing_if = "is_default")]
     pub has_gap_in_command_names: bool,
     /// Where the run was forked from, or `None` if it began in the sandbox, the mode for free play.

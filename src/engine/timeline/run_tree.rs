@@ -89,9 +89,14 @@ impl RunTree {
     /// Returns a [`SetupError`] if `setup` doesn't describe a valid cluster.
     pub fn new(setup: Setup) -> Result<Self, SetupError> {
         let start = State::new(&setup)?;
-        Ok(Self {
+        let root = Node::root(&start.world);
+        Ok(Self::from_root(setup, start, root))
+    }
+
+    fn from_root(setup: Setup, start: State, root: Node) -> Self {
+        Self {
             setup,
-            nodes: Tree::new(Node::root(&start.world)),
+            nodes: Tree::new(root),
             start,
             event_count: 0,
             in_flight_sum: 0,
@@ -99,7 +104,7 @@ impl RunTree {
             undone_change: None,
             unused_timing: None,
             edit_count: 0,
-        })
+        }
     }
 
     /// Applies `action` to the current state and moves to the result.
@@ -141,13 +146,6 @@ impl RunTree {
             || self.in_flight_sum >= MAX_IN_FLIGHT_SUM
     }
 
-    /// Returns `true` if the tree has used at least half of its size limit.
-    pub fn is_half_full(&self) -> bool {
-        self.step_count_in_all_branches() >= MAX_STEPS / 2
-            || self.event_count >= MAX_EVENTS / 2
-            || self.in_flight_sum >= MAX_IN_FLIGHT_SUM / 2
-    }
-
     /// Returns a number that grows with every change to the tree, or to the position in it.
     pub fn revision(&self) -> u64 {
         self.nodes.revision() + self.edit_count
@@ -171,6 +169,20 @@ impl RunTree {
         }
     }
 
+    /// Returns a new tree that has only the current run: no steps ahead, no other branches and no
+    /// captions. Its [clock](Self::clock) is the same.
+    #[must_use]
+    pub fn with_only_current_run(&self) -> Self {
+        let mut run =
+            Self::from_root(self.setup.clone(), self.start.clone(), self.nodes[ROOT].clone());
+        for node in self.path_after_step(0) {
+            run.push_node(self.nodes[node].clone());
+        }
+        let clock = self.shared_clock().cloned();
+        run.unused_timing = Some(UnusedTiming { node: run.current_node_id(), clock });
+        run
+    }
+
     /// Moves to the child that `action` leads to at `time`, and returns `false` if there is none.
     fn move_to_existing_child(&mut self, time: Duration, action: &Action) -> bool {
         let time = self.clock().map(|clock| clock.effective_step_time(time));
@@ -192,15 +204,22 @@ impl RunTree {
 
     fn push_step(&mut self, time: Duration, step: Arc<Step>) {
         let number = self.step_number() + 1;
-        self.event_count += step.events.len();
-        self.in_flight_sum += step.after.world.network().messages_with_copy_counts().len();
         let child =
             self.nodes.current().new_child(number, time, step, self.shared_clock().cloned());
-        let child = self.nodes.push_child(child);
-        self.jump(child);
+        self.push_node(child);
         if number.is_multiple_of(COSTS_CHECKPOINT_INTERVAL) {
             self.nodes.current_mut().costs_checkpoint = Some(Arc::new(self.costs()));
         }
+    }
+
+    /// Adds `child` after the current state, counts it toward the size limit, and moves to it.
+    fn push_node(&mut self, child: Node) {
+        if let Some(step) = &child.step {
+            self.event_count += step.events.len();
+            self.in_flight_sum += step.after.world.network().messages_with_copy_counts().len();
+        }
+        let child = self.nodes.push_child(child);
+        self.jump(child);
     }
 
     /// Returns the setup that all runs in the tree start from.
@@ -575,6 +594,12 @@ impl RunTree {
             due.is_some_and(|(due, _)| Some(due) < self.time_at_node(id))
         });
         late_node.map(|id| self.step_number_of(id))
+    }
+
+    /// Returns `true` if timed mode is on, or if any step of the current branch is timed.
+    pub fn is_timed_anywhere(&self) -> bool {
+        let is_timed = |&node: &NodeId| self.time_at_node(node).is_some();
+        self.clock().is_some() || self.nodes.current_branch().iter().any(is_timed)
     }
 
     /// Returns the clock of the current state, or `None` in untimed mode.

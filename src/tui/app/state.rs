@@ -294,7 +294,7 @@ impl App {
             Timed => return self.toggle_timed_mode(),
 
             NewSandbox => workspace.push(Session::default_sandbox()),
-            FreshRun => return open::fresh_run(workspace),
+            NewRun => return open::new_run(workspace),
             Counterexample => return open::counterexample(workspace),
             ReplayWithoutBug => open::replay_without_bug(workspace)?,
             OpenLesson(lesson) => return open::resumed_lesson(workspace, &lesson, Workspace::push),

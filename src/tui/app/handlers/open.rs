@@ -1,4 +1,4 @@
-//! The app commands that open another session: a lesson, a fresh run, or a generated run such as a
+//! The app commands that open another session: a lesson, a new run, or a generated run such as a
 //! counterexample.
 
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::overlay::SearchResult;
 use crate::tui::app::session::Session;
-use crate::tui::app::session::free_play::{experiment, options};
+use crate::tui::app::session::free_play::{FreePlay, experiment, options};
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::SceneInput;
 
@@ -43,14 +43,25 @@ pub(crate) fn faq_entry(
     Ok(FollowUp::notice_if(is_exercise, notice))
 }
 
-/// Replaces the run with a new one that has the same settings. This is the reset for a run that
-/// can't simply be rewound, such as one that has used half of its size limit.
-pub(crate) fn fresh_run(workspace: &mut Workspace) -> UpdateResult {
-    let session = workspace.session()?;
-    let fresh = session
-        .read_as_free_play(|play| options::fresh_run(play, &options::latest_settings(play)))?;
-    let notice = options::reset_notice(&fresh, "among the saved runs");
-    workspace.replace(fresh.into());
+/// Replaces the run with a new one that has the same settings and starting point. A run that has
+/// nothing else is already as good as new, so it stays.
+pub(crate) fn new_run(workspace: &mut Workspace) -> UpdateResult {
+    let session = workspace.session_mut()?;
+    if session.read_as_free_play(FreePlay::is_blank) {
+        return session.change_free_play(|play| {
+            play.pause();
+            Ok(FollowUp::Notice(options::with_reminders("This is a new run already.", play)))
+        });
+    }
+    let play = session.read_as_free_play(options::new_run)?;
+    let notice = options::with_reminders(
+        "Started a new run with the same settings. The earlier one is in Saved runs.",
+        &play,
+    );
+    let new_session = session.successor(play);
+    // A run that was opened from a file isn't among the saved runs until it changes.
+    workspace.mark_unsaved();
+    workspace.replace(new_session);
     Ok(FollowUp::Notice(notice))
 }
 
@@ -82,7 +93,7 @@ pub(crate) fn search_result(workspace: &mut Workspace, result: SearchResult) -> 
     match result {
         SearchResult::Run { verdict, title, run, view, plan } => {
             workspace.push(
-                experiment::generated(&title, *run, view, &plan, Some(verdict.clone()))?.into(),
+                experiment::generated(&title, &run, view, &plan, Some(verdict.clone()))?.into(),
             );
             Ok(FollowUp::Notice(verdict))
         }

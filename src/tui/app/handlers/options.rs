@@ -20,9 +20,10 @@ pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> Up
         }
         return workspace.change_run_or_fork(change);
     }
+    let starts_afresh = workspace.session()?.run().is_timed_anywhere();
     let replay = workspace.change_run_or_fork(|play| what_if::replay(play, values))?;
     workspace.replace_with_what_if(replay.into());
-    if current.is_timed {
+    if starts_afresh {
         return Ok(FollowUp::notice(
             "A timed run can't be replayed in another cluster, so this one starts afresh.",
         ));

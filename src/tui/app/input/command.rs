@@ -56,8 +56,8 @@ pub enum AppCommand {
     },
     /// Open the "Save as" prompt, filled in with this name.
     ChangeFileName(String),
-    /// Start a new run with the same settings, as the reset of a run that can't simply be rewound.
-    FreshRun,
+    /// Start a new run with the same settings and starting point. The old one stays saved.
+    NewRun,
 
     /// Toggle autoplay.
     Autoplay,
@@ -155,7 +155,7 @@ pub enum Move {
     First,
     /// Go to the last step or page.
     Last,
-    /// Start the run or the page over.
+    /// Start a new run, rewind a prepared run, or start the page over.
     Reset,
     /// Show the next hint of a task.
     Hint,

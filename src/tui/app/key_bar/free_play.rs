@@ -36,7 +36,7 @@ fn navigation_hints(play: &FreePlay) -> Vec<KeyHint> {
     }
     let has_next = play.next_action().is_some();
     let step = if play.run().is_full() && play.run().steps_ahead() == 0 {
-        KeyHint::labeled(Move::Reset, "fresh run")
+        KeyHint::labeled(Move::Reset, "new run")
     } else {
         KeyHint::new(Move::Step).available_if(has_next)
     };

@@ -43,7 +43,7 @@ pub(crate) fn overlay_for(
         Menu::Bugs => bug_overlay(session()?)?,
         Menu::Options => {
             let values = current_options(workspace, shows_outcome)?;
-            Overlay::Options(Box::new(OptionsMenu::new(values, session()?.run().world())))
+            Overlay::Options(Box::new(OptionsMenu::new(values, session()?.run())))
         }
         Menu::Pseudocode => pseudocode_line_picker(session()?.run()).into(),
         Menu::Target(targeted_command) => Overlay::TargetPrompt(Box::new(TargetPrompt::new(

@@ -10,7 +10,8 @@ use crate::engine::protocol::{
     Cluster, Configuration, OnPreempted, Phase, ProtocolContext, ProtocolOption, ProtocolOptions,
     QuorumTally, StableField,
 };
-use crate::engine::sim::{BackOff, MembershipChange, TimingSettings, World};
+use crate::engine::sim::{BackOff, MembershipChange, TimingSettings};
+use crate::engine::timeline::RunTree;
 use crate::engine::wording::format_count;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Key, Move, OptionsMenuValues};
@@ -59,12 +60,20 @@ pub struct OptionsMenu {
     draft: OptionsMenuValues,
     /// The run's quorums of phase 1 and phase 2, which a reconfiguration may have changed.
     current_quorums: [QuorumTally; 2],
+    /// Whether the run is timed, even in part, so that it can't be replayed in another cluster.
+    is_timed_anywhere: bool,
 }
 
 impl OptionsMenu {
-    pub(crate) fn new(options: OptionsMenuValues, world: &World) -> Self {
-        let current_quorums = [Phase::One, Phase::Two].map(|phase| world.current_quorum(phase));
-        Self { selected: 0, original: options.clone(), draft: options, current_quorums }
+    pub(crate) fn new(options: OptionsMenuValues, run: &RunTree) -> Self {
+        Self {
+            selected: 0,
+            original: options.clone(),
+            draft: options,
+            current_quorums: [Phase::One, Phase::Two]
+                .map(|phase| run.world().current_quorum(phase)),
+            is_timed_anywhere: run.is_timed_anywhere(),
+        }
     }
 
     /// Returns the index of the selected row.
@@ -114,7 +123,7 @@ impl OptionsMenu {
     pub(super) fn selected_setting_explanation(&self) -> Vec<String> {
         let mut sentences = vec![self.selected_row().help];
         if self.draft.with_consequences().differs_in_cluster_or_quorums(&self.original) {
-            let effect = if self.original.is_timed {
+            let effect = if self.is_timed_anywhere {
                 "<kbd>Enter</kbd> starts afresh, because a timed run can't be replayed. The original is kept."
             } else {
                 "<kbd>Enter</kbd> replays the steps so far in this cluster. The original is kept."
@@ -130,7 +139,7 @@ impl OptionsMenu {
             (cluster.acceptors, protocol.phase1_quorum, protocol.phase2_quorum)
         };
         let original = &self.original;
-        let starts_afresh = original.is_timed && draft.differs_in_cluster_or_quorums(original);
+        let starts_afresh = self.is_timed_anywhere && draft.differs_in_cluster_or_quorums(original);
         if sizes(draft) == sizes(original) && !starts_afresh {
             return self.current_quorums;
         }

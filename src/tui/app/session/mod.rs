@@ -189,6 +189,11 @@ impl Session {
         Some(fork)
     }
 
+    /// Returns a session on `play` that autoplays at the speed of this one.
+    pub(super) fn successor(&self, play: FreePlay) -> Self {
+        Self { speed: self.speed, ..Self::from(play) }
+    }
+
     fn new(mode: Mode) -> Self {
         Self {
             mode,

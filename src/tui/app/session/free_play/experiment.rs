@@ -42,16 +42,16 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
     FreePlay::new(&title, run.clone(), visibility)
 }
 
-/// Creates an experiment on a generated `run`, with `plan` recorded for the user to step through.
-/// If the model checker found the run, `verdict` is its conclusion.
+/// Creates a prepared run: the steps of `run` so far, with `plan` recorded ahead of them. If the
+/// model checker found the run, `verdict` is its conclusion.
 pub(crate) fn generated(
     title: &str,
-    mut run: RunTree,
+    run: &RunTree,
     view: ViewOptions,
     plan: &Plan,
     verdict: Option<String>,
 ) -> Result<FreePlay, InputError> {
-    run.clear_redo();
+    let run = run.with_only_current_run();
     let origin = Origin::Generated { start: run.step_number(), unsafe_setting: None, verdict };
     let mut experiment = FreePlay::new(title, run, Visibility::new(view, origin));
     experiment.apply_plan(plan)?;
@@ -88,7 +88,7 @@ pub(crate) fn replay_without_bug(
     ));
     let mut view = view.clone();
     view.reveal_everything();
-    generated("Replay without the bug", replay.run, view, &plan, None)
+    generated("Replay without the bug", &replay.run, view, &plan, None)
 }
 
 /// Returns `play` with a passive second leader, if it comes from a page that has only one. Returns
@@ -97,8 +97,9 @@ pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
     let (run, page) = (play.run(), &play.origin().frame()?.run);
     let mut setup = run.setup().clone();
     let has_lone_leader = |cluster: Cluster| cluster.leaders == 1 && !cluster.is_colocated;
-    // In timed mode, the new leader would time out and start an election.
-    let would_be_passive = setup.options.start == LeaderStart::Idle && run.clock().is_none();
+    // In timed mode, the new leader would time out and start an election. Nor does a replay keep
+    // the times of steps.
+    let would_be_passive = setup.options.start == LeaderStart::Idle && !run.is_timed_anywhere();
     if !(has_lone_leader(setup.cluster)
         && has_lone_leader(page.setup().cluster)
         && would_be_passive)

@@ -4,10 +4,9 @@
 //! that was opened on top of another session, usually a lesson.
 
 use super::FreePlay;
-use super::options::{actions_to_set_options, latest_settings, reset_notice};
 use crate::engine::narration::Milestone;
 use crate::engine::sim::{Action, ActionClass, Progress};
-use crate::engine::timeline::{Plan, RunTree};
+use crate::engine::timeline::RunTree;
 use crate::tui::app::input::{AppCommand, InputError, Move};
 
 /// Bounds the search for the next milestone, which a bug can put off forever.
@@ -28,11 +27,8 @@ pub(crate) fn command_for_move(
         Move::Back | Move::ClickerBack if play.is_at_experiment_start() && has_session_below => {
             Some(AppCommand::Quit)
         }
-        // A reset keeps the old branches, which count toward the limit on the size of a run.
-        Move::Reset if play.run().is_half_full() => Some(AppCommand::FreshRun),
-        // A replay in another cluster has dropped command B, say, leaving A and C. A reset would
-        // keep that gap, because all branches share the names.
-        Move::Reset if play.has_gap_in_command_names() => Some(AppCommand::FreshRun),
+        // Rewinding a run that is full would make no room for new steps.
+        Move::Reset if !play.is_generated() || play.run().is_full() => Some(AppCommand::NewRun),
         _ => None,
     }
 }
@@ -65,7 +61,7 @@ pub(crate) fn handle_move(
         Move::Last => return Err(InputError::RunHasEnded),
         Move::NextMilestone => return go_to_next_milestone(play),
         Move::PreviousMilestone => return go_to_previous_milestone(play),
-        Move::Reset => return reset(play),
+        Move::Reset => rewind_prepared_run(play),
         Move::Digit(_) | Move::Up | Move::Down | Move::Hint => {
             return Err(InputError::Unsupported(movement.into()));
         }
@@ -83,20 +79,14 @@ pub(crate) fn go_to_step(play: &mut FreePlay, step: u32) -> Result<(), InputErro
     Ok(())
 }
 
-/// Returns to the first step, and keeps the [`latest_settings`]. Space then starts a new
-/// branch instead of repeating the recorded steps. An experiment's first step is the state after
-/// the fault that opened it.
-///
-/// A long run never gets here: [`command_for_move`] replaces it with a fresh run.
-fn reset(play: &mut FreePlay) -> Result<Option<String>, InputError> {
-    let (settings, first_step) = (latest_settings(play), play.first_step());
+/// Returns to the start of a run that the program has prepared, such as a counterexample. The
+/// prepared steps are ahead again, even if the user has left them for another branch.
+fn rewind_prepared_run(play: &mut FreePlay) {
+    let first_step = play.first_step();
     play.navigate(|run| {
+        run.jump(run.branches()[0].end);
         run.jump_to_step(first_step);
-        run.clear_redo();
     });
-    play.set_timing(settings.timing, settings.is_timed)?;
-    play.apply_plan(&Plan::immediate(actions_to_set_options(play, &settings.protocol)))?;
-    Ok(Some(reset_notice(play, "in the jump list (<kbd>j</kbd>)")))
 }
 
 /// Goes back over the last step or change. Returns a notice if that has undone a change.

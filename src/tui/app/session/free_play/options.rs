@@ -1,14 +1,18 @@
-//! Changing the settings of a run in mid-run: timed mode and the protocol's options.
+//! The settings of a run, timed mode and the protocol's options: changing them in mid-run, and
+//! carrying them over to a new run.
 
 use itertools::{Itertools, chain};
 
-use super::{FreePlay, experiment};
+use super::FreePlay;
+use super::origin::Origin;
+use super::visibility::Visibility;
 use crate::engine::narration::{ViewOptions, join_with_and};
 use crate::engine::protocol::ProtocolOptions;
 use crate::engine::sim::{
     Action, BackOff, Clock, OptionChange, Setup, TimingSettings, next_client_request,
 };
 use crate::engine::timeline::{Plan, RunTree};
+use crate::lesson::LessonFrame;
 use crate::tui::app::input::targeted_commands::is_duel_on;
 use crate::tui::app::input::{InputError, OptionsMenuValues};
 use crate::tui::app::library::DEFAULT_RUN_TITLE;
@@ -28,7 +32,7 @@ pub(crate) fn menu_values(play: &FreePlay, shows_outcome: bool) -> OptionsMenuVa
 
 /// Returns the settings after the steps that Space would replay. Going back to before a bug was
 /// switched on doesn't switch it off for good, but undoing it does.
-pub(crate) fn latest_settings(play: &FreePlay) -> OptionsMenuValues {
+fn latest_settings(play: &FreePlay) -> OptionsMenuValues {
     let mut run = play.run().with_only_replayed_steps_ahead();
     run.jump_to_end();
     settings_of(play, &run)
@@ -66,20 +70,48 @@ pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(
     play.apply_plan(&Plan::immediate(actions))
 }
 
+/// Returns a new run with the starting point, the title, the view and the [`latest_settings`] of
+/// `play`. An experiment's starting point is the state after the fault that opened it.
+pub(crate) fn new_run(play: &FreePlay) -> Result<FreePlay, InputError> {
+    let settings = latest_settings(play);
+    let (run, origin) = match play.origin() {
+        // The title and the captions of a prepared run are about its own steps.
+        Origin::Generated { .. } => return run_without_steps(play, &settings),
+        Origin::Page { start, .. } => {
+            let mut run = play.run().clone();
+            run.jump_to_step(*start);
+            (run.with_only_current_run(), play.origin().clone())
+        }
+        Origin::Sandbox { has_gap_in_command_names } => {
+            let mut setup = play.run().setup().clone();
+            if *has_gap_in_command_names {
+                setup.names.clear();
+            }
+            (RunTree::new(setup)?, Origin::Sandbox { has_gap_in_command_names: false })
+        }
+    };
+    let mut new = FreePlay::new(play.title(), run, Visibility::new(play.view().clone(), origin));
+    apply(&mut new, &settings)?;
+    Ok(new)
+}
+
 /// Returns a run without steps that has the cluster, the protocol options and the timing of
-/// `values`. It is an experiment if `play` is one, so that going back still leads to the lesson.
-pub(crate) fn fresh_run(
+/// `values`. If `play` is an experiment on a page, so is the result, and going back leads there.
+pub(super) fn run_without_steps(
     play: &FreePlay,
     values: &OptionsMenuValues,
 ) -> Result<FreePlay, InputError> {
     let run = RunTree::new(Setup::new(values.cluster, values.protocol.clone()))?;
-    let mut fresh = if play.is_experiment() {
-        experiment::generated("Experiment", run, ViewOptions::default(), &Plan::default(), None)?
-    } else {
-        FreePlay::sandbox(DEFAULT_RUN_TITLE, run)
+    let mut new = match play.origin().frame() {
+        Some(frame) => {
+            let frame = Box::new(LessonFrame { first_step_of_page: 1, ..frame.clone() });
+            let origin = Origin::Page { start: 0, frame, keeps_page_layout: false };
+            FreePlay::new(play.title(), run, Visibility::new(ViewOptions::default(), origin))
+        }
+        None => FreePlay::sandbox(DEFAULT_RUN_TITLE, run),
     };
-    fresh.set_timing(values.timing.clone(), values.is_timed)?;
-    Ok(fresh)
+    new.set_timing(values.timing.clone(), values.is_timed)?;
+    Ok(new)
 }
 
 /// Returns a sentence for each setting that breaks Paxos, with the key that repairs it. Settings
@@ -106,16 +138,15 @@ pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
     Some(sentences.join(" "))
 }
 
-/// Returns the notice after a reset. `location` says where the earlier run can be found.
-pub(crate) fn reset_notice(play: &FreePlay, location: &str) -> String {
-    let notice = format!("Started over with the same settings. The earlier run is {location}.");
+/// Returns `notice`, followed by reminders of a duel and of unsafe settings in `play`.
+pub(crate) fn with_reminders(notice: &str, play: &FreePlay) -> String {
     let duel = is_duel_on(play.run())
         .then(|| "Preempted leaders still retry at once: <kbd>D</kbd> ends that.".to_owned());
-    chain!([notice], duel, unsafe_settings_reminder(play)).join(" ")
+    chain!([notice.to_owned()], duel, unsafe_settings_reminder(play)).join(" ")
 }
 
 /// Returns the actions that change the protocol options of `play` to `options`.
-pub(super) fn actions_to_set_options(play: &FreePlay, options: &ProtocolOptions) -> Vec<Action> {
+fn actions_to_set_options(play: &FreePlay, options: &ProtocolOptions) -> Vec<Action> {
     OptionChange::between(&play.run().world().context().options, options)
         .into_iter()
         .map(Action::SetOption)

@@ -132,6 +132,14 @@ impl FreePlay {
         opening.filter(ends_change).last().unwrap_or_else(|| self.first_step())
     }
 
+    /// Returns `true` if the run has only its starting point and its settings: no later step, and
+    /// no caption.
+    pub(crate) fn is_blank(&self) -> bool {
+        let run = self.run();
+        run.step_count_in_all_branches() == self.home_step() as usize
+            && run.captioned_nodes().next().is_none()
+    }
+
     pub(crate) const fn is_experiment(&self) -> bool {
         self.origin().experiment_start().is_some()
     }

@@ -12,9 +12,9 @@ use crate::tui::app::input::{InputError, OptionsMenuValues};
 /// Returns the run of `play` as it would be with the cluster, the quorums and the options of
 /// `values`.
 pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
-    if play.is_timed() {
+    if play.run().is_timed_anywhere() {
         // Start afresh. A replay adds steps for new processes, so the recorded times wouldn't hold.
-        let mut what_if = options::fresh_run(play, values)?;
+        let mut what_if = options::run_without_steps(play, values)?;
         options::apply(&mut what_if, values)?;
         return Ok(what_if);
     }
