@@ -101,7 +101,7 @@ impl App {
             _ => {}
         }
         let was_blanked = std::mem::take(&mut self.is_screen_blanked);
-        let is_ignored = was_blanked || std::mem::take(&mut self.typo_guard).ignores(key);
+        let is_ignored = was_blanked || self.typo_guard.swallows(key);
         if is_ignored || self.overlay().is_none() && self.notice.scroll(key) {
             return Vec::new();
         }
@@ -122,13 +122,13 @@ impl App {
             return Ok(Some(command));
         };
         let is_typing_target = matches!((overlay, key), (Overlay::TargetPrompt(_), Key::Char(_)));
-        let command = self.overlays.handle_key(key)?;
-        if is_typing_target && command.is_some() {
-            // Typing `A1` closes the prompt at once. An Enter out of habit would then take a step,
-            // so ignore it.
+        let result = self.overlays.handle_key(key);
+        if is_typing_target && !matches!(result, Ok(None)) {
+            // Typing `A1` picks or refuses that target at once. An Enter out of habit would then
+            // take a step, so ignore it.
             self.typo_guard = TypoGuard::AgainstEnter;
         }
-        Ok(command)
+        result
     }
 
     /// Handles a mouse click or a tap.
@@ -166,6 +166,12 @@ impl App {
             app.overlays.paste(text.trim_start_matches(['/', ':', ' ']));
             Ok(follow_up)
         })
+    }
+
+    /// Records that the user has finished typing a target, so that the next key is not ignored as
+    /// the rest of it.
+    pub const fn finish_typing_target(&mut self) {
+        self.typo_guard = TypoGuard::Off;
     }
 
     /// Replaces the contents of the active input field, if there is one.

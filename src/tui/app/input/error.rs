@@ -45,7 +45,7 @@ pub(crate) enum InputError {
     ImpossibleChange(#[from] ImpossibleChange),
     #[error("No message is numbered {0}. ↑ and ↓ reach every message.")]
     NoMessageWithDigit(char),
-    #[error("This needs a message, not a node. Type its digit, or select it with ↑ and ↓.")]
+    #[error("That needs a message, not a node. Try again with the digit beside it.")]
     NameInsteadOfDigit,
     #[error("No message is in flight.")]
     NoMessageInFlight,

@@ -11,11 +11,11 @@ use super::keymap::KeyHint;
 pub(crate) enum TypoGuard {
     #[default]
     Off,
-    /// The user probably typed the `A` of `A1` with no prompt open. The `1` would deliver a
-    /// message.
-    AgainstDigit,
-    /// The user typed a target such as `A1`, and the prompt closed without waiting for Enter. An
-    /// Enter out of habit would take a step.
+    /// The user probably typed the `A` of `A1` where no name was expected. The `1` would
+    /// deliver a message, and an Enter after it would take a step.
+    AgainstDigitAndEnter,
+    /// The user typed a target such as `A1`, which was picked or refused without waiting for Enter.
+    /// An Enter out of habit would take a step.
     AgainstEnter,
 }
 
@@ -23,16 +23,26 @@ impl TypoGuard {
     /// Returns the guard to use after an input has been refused with `error`.
     pub(crate) const fn after_error(self, error: &InputError) -> Self {
         match error {
-            InputError::NodeWithoutAction | InputError::KeyNeedsFaultMenu(_) => Self::AgainstDigit,
+            InputError::NodeWithoutAction
+            | InputError::KeyNeedsFaultMenu(_)
+            | InputError::NameInsteadOfDigit => Self::AgainstDigitAndEnter,
+            // The `Q` of `c Q1` has been refused, and its `1` is yet to come.
+            InputError::IncompleteNodeName if matches!(self, Self::AgainstEnter) => {
+                Self::AgainstDigitAndEnter
+            }
             _ => self,
         }
     }
 
-    pub(crate) const fn ignores(self, key: Key) -> bool {
-        matches!(
-            (self, key),
-            (Self::AgainstDigit, Key::Char('0'..='9')) | (Self::AgainstEnter, Key::Enter)
-        )
+    /// Returns `true` if `key` is to be ignored, and moves on to the guard for the key after it.
+    pub(crate) const fn swallows(&mut self, key: Key) -> bool {
+        let (is_ignored, next) = match (*self, key) {
+            (Self::AgainstDigitAndEnter, Key::Char('0'..='9')) => (true, Self::AgainstEnter),
+            (Self::AgainstDigitAndEnter | Self::AgainstEnter, Key::Enter) => (true, Self::Off),
+            (Self::AgainstDigitAndEnter | Self::AgainstEnter | Self::Off, _) => (false, Self::Off),
+        };
+        *self = next;
+        is_ignored
     }
 }
 

@@ -9,7 +9,8 @@ use crate::tui::app::input::{AppCommand, ClickTarget, InputError, Key};
 /// The open overlay, if there is one.
 ///
 /// An overlay closes as soon as it yields an app command, even one that then fails. It stays open
-/// after an error of its own, so that the user can correct their input.
+/// after an error of its own, so that the user can correct their input. The exception is a prompt
+/// for one target, where Enter would then pick the suggested target in place of the mistyped one.
 #[derive(Default)]
 pub(crate) struct OverlayHost {
     open: Option<Overlay>,
@@ -46,7 +47,14 @@ impl OverlayHost {
         let Some(overlay) = &mut self.open else {
             return Ok(None);
         };
-        let Some(command) = overlay.handle_key(key)? else {
+        let result = overlay.handle_key(key);
+        if let (Overlay::TargetPrompt(prompt), Key::Char(_) | Key::Enter, Err(_)) =
+            (overlay, key, &result)
+            && !prompt.takes_several_names()
+        {
+            self.close();
+        }
+        let Some(command) = result? else {
             return Ok(None);
         };
         match (self.open.take(), &command) {

@@ -25,8 +25,8 @@ pub struct TargetPrompt {
     messages: Vec<(Envelope, Option<u8>)>,
     /// The index of the candidate that Enter picks.
     selected: usize,
-    /// The nodes of a side that have been picked so far.
-    side: BTreeSet<Machine>,
+    /// The nodes of a side that have been picked so far, in that order.
+    side: Vec<Machine>,
     /// The part of a node's name that has been typed so far.
     partial_name: String,
     state: State,
@@ -54,7 +54,7 @@ impl TargetPrompt {
             nodes,
             messages: messages.into_iter().map(with_digit).collect(),
             selected: selected.unwrap_or(0),
-            side: BTreeSet::new(),
+            side: Vec::new(),
             partial_name: String::new(),
             state: run.state().clone(),
             view: view.clone(),
@@ -77,7 +77,7 @@ impl TargetPrompt {
                 candidates: &self.nodes,
                 selected: match device {
                     InputDevice::Keyboard => self.selected_nodes(),
-                    InputDevice::Touch => self.side.clone(),
+                    InputDevice::Touch => self.side.iter().copied().collect(),
                 },
             },
         }
@@ -88,7 +88,12 @@ impl TargetPrompt {
         if self.side.is_empty() {
             return [self.nodes[self.selected]].into();
         }
-        self.side.clone()
+        self.side.iter().copied().collect()
+    }
+
+    /// Returns `true` if the prompt takes several names, as for one side of a partition.
+    pub(super) const fn takes_several_names(&self) -> bool {
+        matches!(self.targeted_command.targets, Targets::PartitionSide)
     }
 
     pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
@@ -102,9 +107,13 @@ impl TargetPrompt {
             Key::Enter | Key::SPACE if self.partial_name.chars().count() > 1 => {
                 return self.pick_typed_node();
             }
+            Key::Enter if !self.partial_name.is_empty() => {
+                self.partial_name.clear();
+                return Err(InputError::IncompleteNodeName);
+            }
             Key::Enter => return self.selected_command().map(Some),
             Key::Char(' ' | ',') => {}
-            Key::Backspace => _ = self.partial_name.pop(),
+            Key::Backspace => self.erase_last_character(),
             Key::Char(symbol) if self.nodes.is_empty() => {
                 return self.pick_message_by_digit(symbol);
             }
@@ -112,6 +121,16 @@ impl TargetPrompt {
             _ => return Err(InputError::OverlayIsOpen),
         }
         Ok(None)
+    }
+
+    /// Erases what was typed last. After `L0 A1`, that leaves L0 picked, and the `A` of a new name.
+    fn erase_last_character(&mut self) {
+        if self.partial_name.is_empty()
+            && let Some(last) = self.side.pop()
+        {
+            self.partial_name = last.to_string();
+        }
+        self.partial_name.pop();
     }
 
     fn selected_command(&self) -> Result<AppCommand, InputError> {
@@ -127,13 +146,8 @@ impl TargetPrompt {
         }
     }
 
-    fn pick_message_by_digit(&mut self, symbol: char) -> Result<Option<AppCommand>, InputError> {
-        // If the user types a node's name such as `A1`, its `1` must not pick message 1.
-        let follows_letter = self.partial_name.pop().is_some();
+    fn pick_message_by_digit(&self, symbol: char) -> Result<Option<AppCommand>, InputError> {
         if symbol.is_alphabetic() {
-            self.partial_name.push(symbol);
-        }
-        if follows_letter || symbol.is_alphabetic() {
             return Err(InputError::NameInsteadOfDigit);
         }
         let pressed = symbol.to_digit(10).map(|digit| digit as u8);
@@ -202,9 +216,9 @@ impl TargetPrompt {
                 return Ok(Some((targets.command_for)(&self.state.world, target)?));
             }
             Targets::PartitionSide if self.side.contains(&whole_machine) => {
-                _ = self.side.remove(&whole_machine);
+                self.side.retain(|&picked| picked != whole_machine);
             }
-            Targets::PartitionSide => _ = self.side.insert(whole_machine),
+            Targets::PartitionSide => self.side.push(whole_machine),
             Targets::Messages { .. } => {}
         }
         Ok(None)
