@@ -140,6 +140,8 @@ pub(crate) enum InputError {
     NotAllowedInTask(#[from] ActionNotAllowed),
 
     // Files.
+    #[error("Type a name first, or press <kbd>Esc</kbd> to leave without writing a file.")]
+    RunHasNoName,
     #[error("There are no saved runs yet.")]
     NoSavedRuns,
     #[error(transparent)]

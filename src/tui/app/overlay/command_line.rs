@@ -20,8 +20,13 @@ pub(crate) enum LinePurpose {
     Reach(String),
     /// The caption of the current step. The line starts out as this text, the existing caption.
     Caption(String),
-    /// The name to save the run under. The line starts out as this text.
-    Save(String),
+    /// The name to save the run under.
+    Save {
+        /// The text that the line starts out as.
+        text: String,
+        /// The name that Enter takes if nothing is typed, or `None` if the run has none.
+        current_name: Option<String>,
+    },
 }
 
 /// A prompt for one line of text. When it asks for actions, ↑ recalls earlier lines.
@@ -39,7 +44,7 @@ pub struct CommandLine {
 impl CommandLine {
     pub(crate) fn new(purpose: LinePurpose, state: &State, history: &[String]) -> Self {
         let mut input = TextInput::default();
-        if let LinePurpose::Caption(text) | LinePurpose::Save(text) = &purpose {
+        if let LinePurpose::Caption(text) | LinePurpose::Save { text, .. } = &purpose {
             input.set_text(text);
         }
         Self {
@@ -64,7 +69,8 @@ impl CommandLine {
         match &self.purpose {
             LinePurpose::Submit(request) => Some(request.op.to_string()),
             LinePurpose::Reach(example) => Some(example.clone()),
-            LinePurpose::Actions | LinePurpose::Caption(_) | LinePurpose::Save(_) => None,
+            LinePurpose::Save { current_name, .. } => current_name.clone(),
+            LinePurpose::Actions | LinePurpose::Caption(_) => None,
         }
     }
 
@@ -74,7 +80,7 @@ impl CommandLine {
             LinePurpose::Actions | LinePurpose::Reach(_) => ": ".to_owned(),
             LinePurpose::Submit(request) => format!("{} submits: ", request.client),
             LinePurpose::Caption(_) => "Caption: ".to_owned(),
-            LinePurpose::Save(_) => "Save as: ".to_owned(),
+            LinePurpose::Save { .. } => "Save as: ".to_owned(),
         }
     }
 
@@ -92,7 +98,7 @@ impl CommandLine {
             LinePurpose::Caption(_) => {
                 "Type or edit the caption of this step. An empty line removes it."
             }
-            LinePurpose::Save(_) => "Type a name for this run. It is written to NAME.ron.",
+            LinePurpose::Save { .. } => "Type a name for this run. It is written to NAME.ron.",
         }
     }
 
@@ -104,7 +110,7 @@ impl CommandLine {
             }
             LinePurpose::Submit(_) => vec![confirm("submit")],
             LinePurpose::Caption(_) => vec![confirm("caption")],
-            LinePurpose::Save(_) => vec![confirm("save")],
+            LinePurpose::Save { .. } => vec![confirm("save")],
         }
     }
 
@@ -146,8 +152,11 @@ impl CommandLine {
     fn to_command(&self) -> Result<AppCommand, InputError> {
         match (&self.purpose, self.input.text().trim()) {
             (LinePurpose::Caption(_), text) => Ok(AppCommand::SetCaption(text.to_owned())),
-            (LinePurpose::Actions | LinePurpose::Save(_), "") => Ok(AppCommand::Cancel),
-            (LinePurpose::Save(_), name) => Ok(save_as(name)),
+            (LinePurpose::Actions, "") => Ok(AppCommand::Cancel),
+            (LinePurpose::Save { current_name, .. }, "") => {
+                current_name.as_deref().map(save_as).ok_or(InputError::RunHasNoName)
+            }
+            (LinePurpose::Save { .. }, name) => Ok(save_as(name)),
             (LinePurpose::Submit(ClientRequest { client, op }), "") => {
                 Ok(Action::Submit(*client, op.clone()).into())
             }
