@@ -31,6 +31,8 @@ pub struct SavedRun {
     pub captions: Vec<String>,
     /// Whether it began outside the sandbox, as a copy of a lesson's run or a counterexample does.
     pub is_experiment: bool,
+    /// Whether the program has prepared its steps and captions, as in a counterexample.
+    pub is_prepared: bool,
 }
 
 impl SavedRun {
@@ -45,6 +47,7 @@ impl SavedRun {
             title => title.to_owned(),
         };
         let autosave = scenario.autosave.as_deref();
+        let experiment = autosave.and_then(|saved| saved.experiment.as_ref());
         Self {
             file_stem,
             title,
@@ -52,7 +55,9 @@ impl SavedRun {
             last_step: autosave.map_or_else(String::new, |saved| saved.last_step.clone()),
             saved_at: autosave.map(|saved| saved.time),
             action_count: scenario.action_count().max(autosave.map_or(0, |saved| saved.steps)),
-            is_experiment: autosave.is_some_and(|saved| saved.experiment.is_some()),
+            is_experiment: experiment.is_some(),
+            is_prepared: experiment
+                .is_some_and(|saved| saved.origin.is_none() || saved.verdict.is_some()),
             captions: scenario.captions.iter().map(|caption| caption.text.clone()).collect(),
         }
     }

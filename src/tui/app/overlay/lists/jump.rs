@@ -13,8 +13,8 @@ use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::session::guide::{AfterLastFrame, Guide};
 use crate::tui::app::session::{Mode, Session};
 
-/// Maximum number of events, and of other runs, in the list.
-const MAX_ENTRIES: usize = 200;
+/// Maximum number of other runs in the list.
+const MAX_OTHER_RUNS: usize = 200;
 
 pub(crate) fn jump_picker(session: &Session, library: &ContentLibrary, unix_time: u64) -> Picker {
     let play = match session.mode() {
@@ -25,7 +25,7 @@ pub(crate) fn jump_picker(session: &Session, library: &ContentLibrary, unix_time
     entries.extend(caption_entries(play.run()));
     entries.extend(branch_entries(play.view(), play.run()));
     if !session.is_experiment() {
-        let others = other_runs(session, library).take(MAX_ENTRIES);
+        let others = other_runs(session, library).take(MAX_OTHER_RUNS);
         entries.extend(others.map(|run| saved_run_entry(run, unix_time).with_group("Other runs")));
     }
     Picker::new("Jump to a step number or event", entries)
@@ -71,10 +71,8 @@ fn other_runs<'a>(
 /// Returns entries for the start of the run and for the current branch's events, such as crashes.
 fn event_entries(play: &FreePlay) -> Vec<PickerEntry> {
     let start = play.home_step();
-    let marks = play.run().marks();
-    let newest = &marks[marks.len().saturating_sub(MAX_ENTRIES)..];
     let mut events = vec![(start, "Start".to_owned())];
-    for mark in newest.iter().filter(|mark| mark.step > start) {
+    for mark in play.run().marks().iter().filter(|mark| mark.step > start) {
         events.push((mark.step, describe_mark(play.view(), mark)));
     }
     events.sort_by_key(|(step, _)| *step);

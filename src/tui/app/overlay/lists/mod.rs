@@ -35,7 +35,7 @@ pub(crate) fn lesson_picker(library: &ContentLibrary) -> Picker {
     Picker::new("Lessons", entries.collect()).with_selected(selected.unwrap_or(0))
 }
 
-/// Returns the saved runs in display order. Runs whose steps have captions come first, so that they
+/// Returns the saved runs in display order. Runs that the user has captioned come first, so that they
 /// don't get lost among the many runs that are saved automatically.
 fn saved_runs_in_display_order(library: &ContentLibrary) -> Vec<&SavedRun> {
     let mut runs: Vec<_> = library.saved_runs().iter().collect();
@@ -45,10 +45,12 @@ fn saved_runs_in_display_order(library: &ContentLibrary) -> Vec<&SavedRun> {
 
 /// Returns the rank and the heading of the group that lists `run`.
 fn run_group(run: &SavedRun) -> (u8, &'static str) {
-    match (run.captions.is_empty(), run.is_experiment) {
-        (false, _) => (0, "With captions"),
-        (true, false) => (1, "Sandbox runs"),
-        (true, true) => (2, "Experiments"),
+    if !run.captions.is_empty() && !run.is_prepared {
+        (0, "With captions")
+    } else if run.is_experiment {
+        (2, "Experiments")
+    } else {
+        (1, "Sandbox runs")
     }
 }
 
@@ -138,7 +140,8 @@ fn confirmation_picker(
     Picker::new(question, vec![entry(no_label, on_no), entry(yes_label, on_yes)])
 }
 
-/// Returns a picker of the injectable bugs. Picking a bug toggles it.
+/// Returns a picker of the injectable bugs, opened on the first that is on. Picking a bug
+/// toggles it.
 pub(crate) fn bug_picker(options: &ProtocolOptions) -> Picker {
     let mut bugs = Bug::ALL.to_vec();
     bugs.sort_by_key(|bug| bug.group());
@@ -155,7 +158,10 @@ pub(crate) fn bug_picker(options: &ProtocolOptions) -> Picker {
             .with_keywords(bug.name().replace('_', " "))
             .with_detail(format!("`{bug}`: {}\n\n{}", bug.help_text(), bug.harm()))
     });
-    Picker::new("Turn a bug on or off", entries.collect()).with_filtering_enabled()
+    let first_enabled = bugs.iter().position(|bug| options.has_bug(*bug));
+    Picker::new("Turn a bug on or off", entries.collect())
+        .with_filtering_enabled()
+        .with_selected(first_enabled.unwrap_or(0))
 }
 
 /// Returns a picker of pseudocode lines. Each links to the lesson page that shows why it is needed.
