@@ -62,6 +62,8 @@ pub struct OptionsMenu {
     current_quorums: [QuorumTally; 2],
     /// Whether the run is timed, even in part, so that it can't be replayed in another cluster.
     is_timed_anywhere: bool,
+    /// If picking a back-off has ended a duel in the draft, the back-off that was set during it.
+    back_off_of_ended_duel: Option<BackOff>,
 }
 
 impl OptionsMenu {
@@ -73,6 +75,7 @@ impl OptionsMenu {
             current_quorums: [Phase::One, Phase::Two]
                 .map(|phase| run.world().current_quorum(phase)),
             is_timed_anywhere: run.is_timed_anywhere(),
+            back_off_of_ended_duel: None,
         }
     }
 
@@ -307,19 +310,21 @@ fn delay_and_loss_rows(timing: &TimingSettings) -> Vec<OptionRow> {
 }
 
 /// In a duel, a preempted leader retries before any timeout, so the row reads "retry at once".
-/// Choosing another value ends the duel.
+/// Choosing another value ends the duel, and returning to this one brings it back.
 fn back_off_row(options: &OptionsMenuValues) -> OptionRow {
     let shown = effective_back_off(options);
     let help = "A preempted leader retries at once, after a fixed timeout, or after one that \
                 doubles with each preemption (AIMD).";
     OptionRow::new("Back-off", shown.label(), help, move |menu, direction| {
-        let OptionsMenu { original, draft, .. } = menu;
+        let OptionsMenu { draft, back_off_of_ended_duel, .. } = menu;
+        if draft.protocol.on_preempted == OnPreempted::Rescout {
+            *back_off_of_ended_duel = Some(draft.timing.back_off);
+        }
         let picked = wrapping_neighbor(BackOff::VARIANTS, shown, direction);
         (draft.timing.back_off, draft.protocol.on_preempted) =
-            if picked == effective_back_off(original) {
-                (original.timing.back_off, original.protocol.on_preempted)
-            } else {
-                (picked, OnPreempted::Wait)
+            match back_off_of_ended_duel.take_if(|_| picked == BackOff::AtOnce) {
+                Some(back_off) => (back_off, OnPreempted::Rescout),
+                None => (picked, OnPreempted::Wait),
             };
     })
 }
