@@ -74,8 +74,9 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
             None => partition_label(partition),
         },
         Action::Slow(machine) => format!("{machine} becomes slow"),
-        Action::Heal if world.partition().is_some() => "The partition heals".to_owned(),
-        Action::Heal => "The slow nodes recover".to_owned(),
+        Action::Heal if !world.has_slow_machine() => "The partition heals".to_owned(),
+        Action::Heal if world.partition().is_none() => "The slow nodes recover".to_owned(),
+        Action::Heal => "The partition heals, and the slow nodes recover".to_owned(),
         Action::Wait => "Time passes".to_owned(),
         Action::SetOption(change) => option_change_label(world, *change),
     }

@@ -31,6 +31,12 @@ fn step_action_label(view: &ViewOptions, step: &Step) -> String {
     action_label(view, &step.before.world, &step.action)
 }
 
+pub(super) fn describe_heal(view: &ViewOptions, step: &Step) -> StepDescription {
+    let summary =
+        first_fitting_summary([step_action_label(view, step), "The network heals".to_owned()]);
+    describe_action_only(view, step, summary)
+}
+
 pub(super) fn describe_message_fault(
     view: &ViewOptions,
     step: &Step,

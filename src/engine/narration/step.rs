@@ -105,7 +105,8 @@ fn describe_without_garbage_collection(view: &ViewOptions, step: &Step) -> StepD
             environment::describe_p1a_resend(step, *leader, *acceptor)
         }
         Action::Partition(partition) => environment::describe_partition(view, step, partition),
-        Action::Crash(_) | Action::Slow(_) | Action::Heal | Action::Wait => {
+        Action::Heal => environment::describe_heal(view, step),
+        Action::Crash(_) | Action::Slow(_) | Action::Wait => {
             let summary = action_label(view, &step.before.world, &step.action);
             environment::describe_action_only(view, step, summary)
         }

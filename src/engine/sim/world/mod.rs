@@ -187,9 +187,14 @@ impl World {
         self.slow_machines.iter().any(|machine| machine.hosts(process))
     }
 
+    /// Returns `true` if any machine is slow.
+    pub fn has_slow_machine(&self) -> bool {
+        !self.slow_machines.is_empty()
+    }
+
     /// Returns `true` if a link is cut or a machine is slow.
     pub fn has_network_fault(&self) -> bool {
-        self.partition.is_some() || !self.slow_machines.is_empty()
+        self.partition.is_some() || self.has_slow_machine()
     }
 
     /// Returns the first request of the workload that has not been submitted.
