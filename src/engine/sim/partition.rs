@@ -74,6 +74,11 @@ impl Partition {
         other.cut_links.is_subset(&self.cut_links)
     }
 
+    /// Returns `true` if every cut link leads to or from `machine`.
+    pub(crate) fn cuts_only_links_of(&self, machine: Machine) -> bool {
+        self.cut_links.iter().all(|&(from, to)| from == machine || to == machine)
+    }
+
     /// Returns `true` unless the link from `from` to `to` is cut.
     pub fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
         // Depending on the cluster, `A0` is a machine of its own or runs on the server `S0`.

@@ -260,8 +260,9 @@ impl Replayer<'_> {
         if let Action::Partition(partition) = &action
             && world.cluster().is_colocated == step.before.world.cluster().is_colocated
         {
-            let template_of =
-                |machine| self.templates.template_of_machine(machine, &step.before.world);
+            let template_of = |machine| {
+                self.templates.template_in_partition(machine, partition, &step.before.world)
+            };
             action = partition
                 .mapped_to_cluster(world.cluster(), template_of)
                 .map_or(Action::Heal, Action::Partition);

@@ -3,7 +3,7 @@
 //! The original run has no steps for an added process, such as A3 after going from three acceptors
 //! to five. A3 therefore imitates an old process of the same role, its *template*. It joins the
 //! template's side of a partition, and gets a message whenever the template does. It does not
-//! imitate a crash.
+//! imitate a crash, or a partition that cuts only one leader's links.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -70,10 +70,20 @@ impl Templates {
         candidates.find_or_first(|&candidate| world.is_up(candidate)).unwrap_or(process)
     }
 
-    /// Like [`Self::template_of`], for a machine, which may host several processes.
-    pub(super) fn template_of_machine(&self, machine: Machine, world: &World) -> Machine {
+    /// Returns the machine whose cut links `machine` gets when `partition` happens in `world`. That
+    /// is its template, unless the template is a leader and the partition cuts only its links. An
+    /// added leader then has none, so that it can take over.
+    pub(super) fn template_in_partition(
+        &self,
+        machine: Machine,
+        partition: &Partition,
+        world: &World,
+    ) -> Machine {
         let template = machine.processes().next().map(|process| self.template_of(process, world));
-        template.map_or(machine, |template| Machine::hosting(template, self.new_cluster))
+        let template =
+            template.map_or(machine, |template| Machine::hosting(template, self.new_cluster));
+        let is_leader = matches!(template, Machine::Process(ProcessId::Leader(_)));
+        if is_leader && partition.cuts_only_links_of(template) { machine } else { template }
     }
 }
 

@@ -165,6 +165,7 @@ impl Workspace {
         change: impl FnOnce(&mut FreePlay) -> UpdateResult,
     ) -> UpdateResult {
         self.save_if_changed();
+        let was_free_play = self.session()?.free_play().is_some();
         let mut original = None;
         let follow_up = self.change_run_or_fork(|play| {
             let Some(mut enlarged) = experiment::with_second_leader(play) else {
@@ -178,12 +179,16 @@ impl Workspace {
             return Ok(follow_up);
         };
         // Other branches don't carry over to the new cluster, so they keep the old file.
-        if original.run().step_count_in_all_branches() > original.run().step_number() as usize {
+        let has_other_steps =
+            original.run().step_count_in_all_branches() > original.run().step_number() as usize;
+        let added = if was_free_play && has_other_steps {
             let file = self.autosaver.new_run_file();
             self.session_mut()?.set_file(file);
-        }
+            "This run now has a second leader, L1. The one without it is in Saved runs."
+        } else {
+            "This is now the same run with a second leader, L1."
+        };
         self.mark_unsaved();
-        let added = "This is now the same run with a second leader, L1.";
         Ok(match follow_up {
             FollowUp::Nothing => FollowUp::notice(added),
             FollowUp::Notice(text) => FollowUp::Notice(format!("{added} {text}")),

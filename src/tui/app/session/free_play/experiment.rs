@@ -107,11 +107,12 @@ pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
         return None;
     }
     setup.cluster.leaders += 1;
-    let mut replay = Replay::new(&run.with_only_replayed_steps_ahead(), &setup).ok()?;
+    let original = run.with_only_replayed_steps_ahead();
+    let mut replay = Replay::new(&original, &setup).ok()?;
     if !replay.reaches_step(run.step_number()) {
         return None;
     }
-    copy_captions(run, &mut replay);
+    copy_captions(&original, &mut replay);
     let mut origin = play.origin().clone();
     origin.renumber_steps_for(&replay);
     let mut visibility = Visibility::new(play.view().clone(), origin);
@@ -124,10 +125,17 @@ pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
     Some(enlarged)
 }
 
-/// Gives the steps of `replay` the captions that they have in `original`, up to its current step.
+/// Gives the steps of `replay` the captions that they have on the current branch of `original`.
 fn copy_captions(original: &RunTree, replay: &mut Replay) {
-    let end = replay.run.step_number();
-    for step in 0..=original.step_number() {
+    for step in 0..=original.length_including_steps_ahead() {
+        if !replay.reaches_step(step) {
+            return;
+        }
+        let end = if step <= original.step_number() {
+            replay.run.step_number()
+        } else {
+            replay.run.length_including_steps_ahead()
+        };
         let caption = original.node_at_step(step).and_then(|node| original.caption_at_node(node));
         let new_step =
             replay.length_before_each_step.get(step as usize).map_or(end, |&new| new.min(end));
