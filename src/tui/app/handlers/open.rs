@@ -91,10 +91,11 @@ pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputE
 /// Shows the verdict of the model checker, and opens the run that it has found, if any.
 pub(crate) fn search_result(workspace: &mut Workspace, result: SearchResult) -> UpdateResult {
     match result {
-        SearchResult::Run { verdict, title, run, view, plan } => {
-            workspace.push(
-                experiment::generated(&title, &run, view, &plan, Some(verdict.clone()))?.into(),
-            );
+        SearchResult::Run { verdict, title, run, plan } => {
+            let found = workspace.session()?.read_as_free_play(|play| {
+                experiment::found_run(play, &title, &run, &plan, verdict.clone())
+            })?;
+            workspace.push(found.into());
             Ok(FollowUp::Notice(verdict))
         }
         SearchResult::Text(verdict) => Ok(FollowUp::Notice(verdict)),

@@ -105,7 +105,7 @@ pub(crate) fn search_overlay(
     if run_history.spoiler.is_some() {
         return Err(InputError::SearchWouldSpoil);
     }
-    let search = ReachabilitySearch::new(goal, run_history.run, run_history.view.clone())?;
+    let search = ReachabilitySearch::new(goal, run_history.run)?;
     Ok(Overlay::Search(Box::new(search)))
 }
 

@@ -27,7 +27,6 @@ pub struct ReachabilitySearch {
     described_goal: DescribedGoal,
     /// The run that the search starts from.
     run: RunTree,
-    view: ViewOptions,
     check: ReachabilityCheck,
     /// Whether the run on screen has votes for the first slot, which a fresh start ignores.
     screen_has_votes: bool,
@@ -36,7 +35,7 @@ pub struct ReachabilitySearch {
 /// The result of a [`ReachabilitySearch`].
 pub(crate) enum SearchResult {
     /// The goal is reachable: the steps of `plan` lead to it from the current state of `run`.
-    Run { verdict: String, title: String, run: Box<RunTree>, plan: Plan, view: ViewOptions },
+    Run { verdict: String, title: String, run: Box<RunTree>, plan: Plan },
     /// The verdict, if there is no run to show.
     Text(String),
 }
@@ -45,7 +44,6 @@ impl ReachabilitySearch {
     pub(crate) fn new(
         described_goal: DescribedGoal,
         current: &RunTree,
-        view: ViewOptions,
     ) -> Result<Self, SetupError> {
         let run = match described_goal
             .reach_question
@@ -61,7 +59,6 @@ impl ReachabilitySearch {
             screen_has_votes: current.history().votes_in_slot(first_slot).next().is_some(),
             described_goal,
             run,
-            view,
         })
     }
 
@@ -164,7 +161,6 @@ impl ReachabilitySearch {
             title,
             run: Box::new(self.run.clone()),
             plan,
-            view: self.view.clone(),
         }
     }
 }

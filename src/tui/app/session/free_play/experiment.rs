@@ -11,6 +11,7 @@ use crate::engine::syntax::{FileError, Scenario};
 use crate::engine::timeline::{BugFreeReplayPlan, Plan, Replay, RunTree, run_from_scenario};
 use crate::lesson::LessonFrame;
 use crate::tui::app::input::InputError;
+use crate::tui::scene::{MainContent, main_content};
 
 /// Creates an experiment from a copy of `run`, which a lesson is showing at `frame`.
 pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay {
@@ -32,30 +33,52 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
         start: run.step_number(),
         frame: Box::new(frame.clone()),
         keeps_page_layout: !looks_like_sandbox,
+        verdict: None,
     };
     let mut visibility = Visibility::new(view, origin);
     let shows_process = run.world().cluster().processes().any(|id| frame.view.shows_process(id));
-    let is_only_text = !shows_process && frame.panels.is_empty() && frame.timed_part.is_none();
+    // A sequence diagram, like the cluster, draws only the processes that are shown.
+    let has_own_panel = frame.panels.iter().any(|panel| !panel.replaces_cluster());
+    let is_only_text = !shows_process && !has_own_panel && frame.timed_part.is_none();
     if is_only_text {
         visibility.switch_to_sandbox_layout();
     }
     FreePlay::new(&title, run.clone(), visibility)
 }
 
-/// Creates a prepared run: the steps of `run` so far, with `plan` recorded ahead of them. If the
-/// model checker found the run, `verdict` is its conclusion.
-pub(crate) fn generated(
+/// Creates a prepared run: the steps of `run` so far, with `plan` recorded ahead of them.
+fn prepared(
     title: &str,
     run: &RunTree,
-    view: ViewOptions,
+    visibility: Visibility,
     plan: &Plan,
-    verdict: Option<String>,
 ) -> Result<FreePlay, InputError> {
-    let run = run.with_only_current_run();
-    let origin = Origin::Generated { start: run.step_number(), unsafe_setting: None, verdict };
-    let mut experiment = FreePlay::new(title, run, Visibility::new(view, origin));
+    let mut experiment = FreePlay::new(title, run.with_only_current_run(), visibility);
     experiment.apply_plan(plan)?;
     Ok(experiment)
+}
+
+/// Creates the run that the model checker has found when asked in `play`: `plan` leads from the
+/// current state of `run` to the goal. It is laid out like `play` if it goes on from there.
+pub(crate) fn found_run(
+    play: &FreePlay,
+    title: &str,
+    run: &RunTree,
+    plan: &Plan,
+    verdict: String,
+) -> Result<FreePlay, InputError> {
+    let (start, verdict) = (run.step_number(), Some(verdict));
+    let goes_on_from_play = run.setup() == play.run().setup() && start == play.run().step_number();
+    let shows_cluster = matches!(main_content(&play.scene_input()), MainContent::Cluster);
+    let origin = match play.origin().clone() {
+        Origin::Page { frame, keeps_page_layout, .. } if goes_on_from_play && shows_cluster => {
+            Origin::Page { start, frame, keeps_page_layout, verdict }
+        }
+        Origin::Page { .. } | Origin::Sandbox { .. } | Origin::Generated { .. } => {
+            Origin::Generated { start, unsafe_setting: None, verdict }
+        }
+    };
+    prepared(title, run, Visibility::new(play.view().clone(), origin), plan)
 }
 
 /// Opens the counterexample of `unsafe_setting`, paused before its first step.
@@ -88,7 +111,9 @@ pub(crate) fn replay_without_bug(
     ));
     let mut view = view.clone();
     view.reveal_everything();
-    generated("Replay without the bug", &replay.run, view, &plan, None)
+    let origin =
+        Origin::Generated { start: replay.run.step_number(), unsafe_setting: None, verdict: None };
+    prepared("Replay without the bug", &replay.run, Visibility::new(view, origin), &plan)
 }
 
 /// Returns `play` with a passive second leader, if it comes from a page that has only one. Returns

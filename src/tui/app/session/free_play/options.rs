@@ -76,7 +76,9 @@ pub(crate) fn new_run(play: &FreePlay) -> Result<FreePlay, InputError> {
     let settings = latest_settings(play);
     let (run, origin) = match play.origin() {
         // The title and the captions of a prepared run are about its own steps.
-        Origin::Generated { .. } => return run_without_steps(play, &settings),
+        Origin::Generated { .. } | Origin::Page { verdict: Some(_), .. } => {
+            return run_without_steps(play, &settings);
+        }
         Origin::Page { start, .. } => {
             let mut run = play.run().clone();
             run.jump_to_step(*start);
@@ -105,7 +107,7 @@ pub(super) fn run_without_steps(
     let mut new = match play.origin().frame() {
         Some(frame) => {
             let frame = Box::new(LessonFrame { first_step_of_page: 1, ..frame.clone() });
-            let origin = Origin::Page { start: 0, frame, keeps_page_layout: false };
+            let origin = Origin::Page { start: 0, frame, keeps_page_layout: false, verdict: None };
             FreePlay::new(play.title(), run, Visibility::new(ViewOptions::default(), origin))
         }
         None => FreePlay::sandbox(DEFAULT_RUN_TITLE, run),

@@ -13,12 +13,15 @@ pub(super) enum Origin {
         /// cluster has left out a command.
         has_gap_in_command_names: bool,
     },
-    /// A copy of the run on a lesson's page, made when the user changed that run.
+    /// A copy of the run on a lesson's page, made when the user changed that run, or asked the
+    /// model checker about it.
     Page {
         start: u32,
         frame: Box<LessonFrame>,
         /// Whether the screen is still laid out like the page, which may hide some processes.
         keeps_page_layout: bool,
+        /// If the model checker found the steps after `start`, the text of its verdict.
+        verdict: Option<String>,
     },
     /// An experiment whose run the program has made, such as a counterexample.
     Generated {
@@ -56,8 +59,8 @@ impl Origin {
 
     pub(super) fn verdict(&self) -> Option<&str> {
         match self {
-            Self::Generated { verdict, .. } => verdict.as_deref(),
-            Self::Sandbox { .. } | Self::Page { .. } => None,
+            Self::Page { verdict, .. } | Self::Generated { verdict, .. } => verdict.as_deref(),
+            Self::Sandbox { .. } => None,
         }
     }
 
@@ -88,7 +91,8 @@ impl Origin {
                 *self =
                     Self::Generated { start: renumber(*start), unsafe_setting: None, verdict: None }
             }
-            Self::Page { start, frame, .. } => {
+            Self::Page { start, frame, verdict, .. } => {
+                *verdict = None;
                 *start = renumber(*start);
                 frame.first_step_of_page = renumber(frame.first_step_of_page - 1) + 1;
             }

@@ -54,9 +54,7 @@ pub(crate) fn restore(
         view.visible = experiment.shows.iter().flat_map(|name| name.parse()).collect();
         view.hidden_messages = experiment.hides.iter().flat_map(|name| name.parse()).collect();
         let start = experiment.start.min(run.length_including_steps_ahead());
-        let page =
-            experiment.origin.as_ref().and_then(|frame| find_page_origin(frame, start, library));
-        origin = page.unwrap_or(Origin::Generated {
+        origin = find_page_origin(experiment, start, library).unwrap_or(Origin::Generated {
             start,
             unsafe_setting: None,
             verdict: experiment.verdict.clone(),
@@ -67,7 +65,12 @@ pub(crate) fn restore(
 
 /// Finds the page and the [`LessonFrame`] on which a saved experiment began. If an edit to the page
 /// has removed that frame, falls back to the page's last frame.
-fn find_page_origin(saved: &SavedFrame, start: u32, library: &ContentLibrary) -> Option<Origin> {
+fn find_page_origin(
+    experiment: &SavedExperiment,
+    start: u32,
+    library: &ContentLibrary,
+) -> Option<Origin> {
+    let saved = experiment.origin.as_ref()?;
     let lesson = library.find_lesson(&saved.lesson)?;
     let index = lesson.pages.iter().position(|page| page.title.as_str() == saved.page)?;
     let frames = frames_for_page(lesson, index + 1).ok()?;
@@ -75,5 +78,10 @@ fn find_page_origin(saved: &SavedFrame, start: u32, library: &ContentLibrary) ->
     let mut frame = Box::new(frames.iter().find(is_at_saved_step).or(frames.last())?.clone());
     frame.first_step_of_page =
         saved.first_step_of_page.unwrap_or(frame.first_step_of_page).clamp(1, start + 1);
-    Some(Origin::Page { start, frame, keeps_page_layout: !saved.uses_sandbox_layout })
+    Some(Origin::Page {
+        start,
+        frame,
+        keeps_page_layout: !saved.uses_sandbox_layout,
+        verdict: experiment.verdict.clone(),
+    })
 }

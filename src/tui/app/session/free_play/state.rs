@@ -149,8 +149,9 @@ impl FreePlay {
         matches!(self.origin(), Origin::Sandbox { has_gap_in_command_names: true })
     }
 
-    pub(crate) const fn is_generated(&self) -> bool {
-        matches!(self.origin(), Origin::Generated { .. })
+    /// Returns `true` if the program has prepared the run's steps, as in a counterexample.
+    pub(crate) fn is_generated(&self) -> bool {
+        matches!(self.origin(), Origin::Generated { .. }) || self.origin().verdict().is_some()
     }
 
     pub(crate) fn is_at_experiment_start(&self) -> bool {
