@@ -1,4 +1,4 @@
-//! The app commands that open another session: a lesson, a new run, or a generated run such as a
+//! The app commands that open another session: a lesson, a new run, or a prepared run such as a
 //! counterexample.
 
 use std::sync::Arc;

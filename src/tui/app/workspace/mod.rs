@@ -117,9 +117,9 @@ impl Workspace {
     /// Replaces the run on screen with its `replay` in another cluster. Both can be reopened later.
     pub(super) fn replace_with_what_if(&mut self, replay: Session) {
         // An unchanged run is normally not saved, because it is in a file or a lesson already. A
-        // generated run, such as one that the model checker found, is in neither, so force a save.
+        // prepared run, such as one that the model checker found, is in neither, so force a save.
         let original = self.sessions.last().and_then(Session::free_play);
-        if original.is_some_and(FreePlay::is_generated) {
+        if original.is_some_and(FreePlay::is_prepared) {
             self.autosaver.mark_unsaved();
         }
         self.replace(replay);

@@ -1,5 +1,5 @@
 //! Creates *experiments*: runs that open on top of another session for the user to play with. An
-//! experiment is a copy of the run on a lesson's page, or a generated run such as a counterexample.
+//! experiment is a copy of the run on a lesson's page, or a prepared run such as a counterexample.
 //! Its [`Visibility`] holds both what the screen shows and where the run came from, its [`Origin`].
 
 use super::origin::Origin;
@@ -74,8 +74,8 @@ pub(crate) fn found_run(
         Origin::Page { frame, keeps_page_layout, .. } if goes_on_from_play && shows_cluster => {
             Origin::Page { start, frame, keeps_page_layout, verdict }
         }
-        Origin::Page { .. } | Origin::Sandbox { .. } | Origin::Generated { .. } => {
-            Origin::Generated { start, unsafe_setting: None, verdict }
+        Origin::Page { .. } | Origin::Sandbox { .. } | Origin::Prepared { .. } => {
+            Origin::Prepared { start, unsafe_setting: None, verdict }
         }
     };
     prepared(title, run, Visibility::new(play.view().clone(), origin), plan)
@@ -89,7 +89,7 @@ pub(crate) fn counterexample(unsafe_setting: UnsafeSetting) -> Result<FreePlay, 
     if let UnsafeSetting::Bug(bug) = unsafe_setting {
         run.set_caption(run.current_node_id(), bug.help_text());
     }
-    let origin = Origin::Generated {
+    let origin = Origin::Prepared {
         start: run.step_number(),
         unsafe_setting: Some(unsafe_setting),
         verdict: None,
@@ -112,7 +112,7 @@ pub(crate) fn replay_without_bug(
     let mut view = view.clone();
     view.reveal_everything();
     let origin =
-        Origin::Generated { start: replay.run.step_number(), unsafe_setting: None, verdict: None };
+        Origin::Prepared { start: replay.run.step_number(), unsafe_setting: None, verdict: None };
     prepared("Replay without the bug", &replay.run, Visibility::new(view, origin), &plan)
 }
 

@@ -2,7 +2,7 @@
 //!
 //! It is either the *sandbox* or an *experiment*, which opens on top of another session. Leaving a
 //! lesson's script, say by crashing a node, opens an experiment on a copy of the page's run. A
-//! generated run, such as a counterexample, is an experiment too, and its `Origin` says which kind
+//! prepared run, such as a counterexample, is an experiment too, and its `Origin` says which kind
 //! it is. An experiment is saved like any other run. Stepping back from its start closes it.
 //!
 //! Steps that the program works out in advance, such as those of a takeover, are a `Plan`.

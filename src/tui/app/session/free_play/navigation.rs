@@ -28,7 +28,7 @@ pub(crate) fn command_for_move(
             Some(AppCommand::Quit)
         }
         // Rewinding a run that is full would make no room for new steps.
-        Move::Reset if !play.is_generated() || play.run().is_full() => Some(AppCommand::NewRun),
+        Move::Reset if !play.is_prepared() || play.run().is_full() => Some(AppCommand::NewRun),
         _ => None,
     }
 }

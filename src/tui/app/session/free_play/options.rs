@@ -76,7 +76,7 @@ pub(crate) fn new_run(play: &FreePlay) -> Result<FreePlay, InputError> {
     let settings = latest_settings(play);
     let (run, origin) = match play.origin() {
         // The title and the captions of a prepared run are about its own steps.
-        Origin::Generated { .. } | Origin::Page { verdict: Some(_), .. } => {
+        Origin::Prepared { .. } | Origin::Page { verdict: Some(_), .. } => {
             return run_without_steps(play, &settings);
         }
         Origin::Page { start, .. } => {

@@ -24,7 +24,7 @@ pub(super) enum Origin {
         verdict: Option<String>,
     },
     /// An experiment whose run the program has made, such as a counterexample.
-    Generated {
+    Prepared {
         start: u32,
         /// If the run is a stored counterexample, the bug or unsafe quorums that it demonstrates.
         unsafe_setting: Option<UnsafeSetting>,
@@ -38,14 +38,14 @@ impl Origin {
     pub(super) const fn experiment_start(&self) -> Option<u32> {
         match *self {
             Self::Sandbox { .. } => None,
-            Self::Page { start, .. } | Self::Generated { start, .. } => Some(start),
+            Self::Page { start, .. } | Self::Prepared { start, .. } => Some(start),
         }
     }
 
     pub(super) const fn set_experiment_start(&mut self, step: u32) {
         match self {
             Self::Sandbox { .. } => {}
-            Self::Page { start, .. } | Self::Generated { start, .. } => *start = step,
+            Self::Page { start, .. } | Self::Prepared { start, .. } => *start = step,
         }
     }
 
@@ -53,13 +53,13 @@ impl Origin {
     pub(super) fn frame(&self) -> Option<&LessonFrame> {
         match self {
             Self::Page { frame, .. } => Some(frame),
-            Self::Sandbox { .. } | Self::Generated { .. } => None,
+            Self::Sandbox { .. } | Self::Prepared { .. } => None,
         }
     }
 
     pub(super) fn verdict(&self) -> Option<&str> {
         match self {
-            Self::Page { verdict, .. } | Self::Generated { verdict, .. } => verdict.as_deref(),
+            Self::Page { verdict, .. } | Self::Prepared { verdict, .. } => verdict.as_deref(),
             Self::Sandbox { .. } => None,
         }
     }
@@ -67,7 +67,7 @@ impl Origin {
     pub(super) const fn keeps_page_layout(&self) -> bool {
         match *self {
             Self::Page { keeps_page_layout, .. } => keeps_page_layout,
-            Self::Sandbox { .. } | Self::Generated { .. } => false,
+            Self::Sandbox { .. } | Self::Prepared { .. } => false,
         }
     }
 
@@ -78,7 +78,7 @@ impl Origin {
     }
 
     /// Translates the step numbers into those of `replay`, which may have added or dropped steps. A
-    /// generated run also loses its `verdict` and `unsafe_setting`.
+    /// prepared run also loses its `verdict` and `unsafe_setting`.
     pub(super) fn renumber_steps_for(&mut self, replay: &Replay) {
         let end = replay.run.step_number();
         let renumber = |step: u32| match replay.length_before_each_step.get(step as usize) {
@@ -87,9 +87,9 @@ impl Origin {
         };
         match self {
             Self::Sandbox { .. } => {}
-            Self::Generated { start, .. } => {
+            Self::Prepared { start, .. } => {
                 *self =
-                    Self::Generated { start: renumber(*start), unsafe_setting: None, verdict: None }
+                    Self::Prepared { start: renumber(*start), unsafe_setting: None, verdict: None }
             }
             Self::Page { start, frame, verdict, .. } => {
                 *verdict = None;

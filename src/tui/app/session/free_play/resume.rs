@@ -54,7 +54,7 @@ pub(crate) fn restore(
         view.visible = experiment.shows.iter().flat_map(|name| name.parse()).collect();
         view.hidden_messages = experiment.hides.iter().flat_map(|name| name.parse()).collect();
         let start = experiment.start.min(run.length_including_steps_ahead());
-        origin = find_page_origin(experiment, start, library).unwrap_or(Origin::Generated {
+        origin = find_page_origin(experiment, start, library).unwrap_or(Origin::Prepared {
             start,
             unsafe_setting: None,
             verdict: experiment.verdict.clone(),

@@ -1,5 +1,5 @@
 //! The state of *free play*, in which the user picks the steps. It is either the sandbox or an
-//! *experiment*: a copy of a lesson's run, or a generated run such as a counterexample, opened on
+//! *experiment*: a copy of a lesson's run, or a prepared run such as a counterexample, opened on
 //! top of another session.
 
 use std::time::Duration;
@@ -43,7 +43,7 @@ impl FreePlay {
         // The sandbox's clients submit commands forever. An experiment should come to an end.
         let submission_mode = match visibility.origin() {
             Origin::Sandbox { .. } => CommandSubmissionMode::Continuous,
-            Origin::Page { .. } | Origin::Generated { .. } => CommandSubmissionMode::Manual,
+            Origin::Page { .. } | Origin::Prepared { .. } => CommandSubmissionMode::Manual,
         };
         Self {
             title: title.to_owned(),
@@ -150,8 +150,8 @@ impl FreePlay {
     }
 
     /// Returns `true` if the program has prepared the run's steps, as in a counterexample.
-    pub(crate) fn is_generated(&self) -> bool {
-        matches!(self.origin(), Origin::Generated { .. }) || self.origin().verdict().is_some()
+    pub(crate) fn is_prepared(&self) -> bool {
+        matches!(self.origin(), Origin::Prepared { .. }) || self.origin().verdict().is_some()
     }
 
     pub(crate) fn is_at_experiment_start(&self) -> bool {
@@ -164,7 +164,7 @@ impl FreePlay {
     }
 
     pub(crate) fn is_counterexample_of(&self, unsafe_setting: UnsafeSetting) -> bool {
-        matches!(self.origin(), Origin::Generated { unsafe_setting: Some(own), .. } if *own == unsafe_setting)
+        matches!(self.origin(), Origin::Prepared { unsafe_setting: Some(own), .. } if *own == unsafe_setting)
     }
 
     /// Returns `true` if this is an experiment with no next step. Page Down then closes it.

@@ -87,6 +87,6 @@ fn free_play_on_replay(play: &FreePlay, replay: &Replay) -> FreePlay {
     }
     // A title such as "Run in which L1 becomes active" promises an outcome that the replay may not
     // have.
-    let title = if play.is_generated() { "What-if" } else { play.title() };
+    let title = if play.is_prepared() { "What-if" } else { play.title() };
     FreePlay::new(title, replay.run.clone(), visibility)
 }
