@@ -6,14 +6,15 @@
 
 use std::collections::BTreeSet;
 
-use crate::engine::protocol::LeaderId;
-use crate::engine::sim::{Action, Envelope, Machine};
+use crate::engine::protocol::{Ballot, LeaderId};
+use crate::engine::sim::{Action, Envelope, Machine, pick_rival, plan_preemption};
 use crate::engine::timeline::Plan;
 use crate::tui::app::availability::counterexample_to_suggest;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::input::targeted_commands::{
-    is_duel_on, isolation_action, leader_on, plan_duel_toggle, plan_rival_commands, plan_takeover,
+    first_unused_round, is_duel_on, isolation_action, leader_on, plan_duel_toggle,
+    plan_rival_commands,
 };
 use crate::tui::app::session::free_play::{FreePlay, options};
 use crate::tui::app::workspace::Workspace;
@@ -73,10 +74,22 @@ fn is_leader_crash(action: &Action) -> bool {
     matches!(*action, Action::Crash(machine) if leader_on(machine).is_ok())
 }
 
-/// Takes the first step by which a rival takes over from `leader`. Outside timed mode, queues the
-/// remaining steps.
+/// Takes the first step by which a rival takes over from `leader`. Queues the remaining steps, except
+/// in timed mode, where the rival only starts an election and the clock does the rest.
 pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> UpdateResult {
-    play.apply_plan(&plan_takeover(play.run(), leader)?)?;
+    let world = play.run().world();
+    let steps = plan_preemption(world, leader)?;
+    if steps.is_empty() {
+        return Err(InputError::AlreadyPreempted);
+    }
+    let plan = if play.is_timed() {
+        let ballot =
+            Ballot { seqnum: first_unused_round(world), leader: pick_rival(world, leader)? };
+        Plan::immediate(vec![Action::StartElectionWith(ballot)])
+    } else {
+        Plan::split_at(steps, 1)
+    };
+    play.apply_plan(&plan)?;
     Ok(FollowUp::Nothing)
 }
 

@@ -10,7 +10,6 @@ use std::collections::BTreeSet;
 use itertools::{Itertools, chain};
 
 use super::command::{AppCommand, ImpossibleChange, NodeTargets, TargetedCommand, Targets};
-use super::error::InputError;
 use super::key::{KeyGroup, KeyScope};
 use crate::engine::protocol::{
     Ballot, CommandId, Leader, LeaderId, Message, OnPreempted, Phase, ProcessId, ProtocolOptions,
@@ -18,8 +17,7 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{
     Action, BackOff, ClientRequest, CommandArgument, DirectProposal, Envelope, Machine,
-    OptionChange, Partition, ProcessRef, State, World, next_client_request, pick_rival,
-    plan_preemption,
+    OptionChange, Partition, ProcessRef, State, World, next_client_request,
 };
 use crate::engine::timeline::{Plan, RivalCommands, RunTree};
 
@@ -294,21 +292,6 @@ pub(crate) fn is_duel_on(run: &RunTree) -> bool {
     has_no_back_off || run.world().context().options.on_preempted == OnPreempted::Rescout
 }
 
-/// Plans the steps by which a rival takes over from `leader`. In timed mode, that is only the
-/// start of the rival's election.
-pub(crate) fn plan_takeover(run: &RunTree, leader: LeaderId) -> Result<Plan, InputError> {
-    let world = run.world();
-    let steps = plan_preemption(world, leader)?;
-    if steps.is_empty() {
-        return Err(InputError::AlreadyPreempted);
-    }
-    if run.clock().is_none() {
-        return Ok(Plan::split_at(steps, 1));
-    }
-    let ballot = Ballot { seqnum: first_unused_round(world), leader: pick_rival(world, leader)? };
-    Ok(Plan::immediate(vec![Action::StartElectionWith(ballot)]))
-}
-
 /// Plans the start of a duel or, if one is on, its end.
 ///
 /// Once two leaders have a command to propose, the duel needs no further help: by default, an
@@ -361,7 +344,7 @@ pub(crate) fn plan_duel_toggle(run: &RunTree) -> Result<Plan, ImpossibleChange> 
 }
 
 /// Returns the lowest round (a ballot's `seqnum`) above those of all elections so far.
-fn first_unused_round(world: &World) -> u32 {
+pub(crate) fn first_unused_round(world: &World) -> u32 {
     let leaders = world.leaders().iter().filter(|leader| leader.state.has_scouted);
     let promises = world.acceptors().iter().filter_map(|acceptor| acceptor.state.ballot_num);
     let highest = chain(leaders.map(|leader| leader.state.ballot_num), promises).max();
