@@ -108,6 +108,9 @@ fn check_can_go_back(play: &FreePlay) -> Result<(), InputError> {
 /// Takes steps up to the next milestone. Only the first step can be refused. If the run ends before
 /// a milestone, the steps up to there are kept, and a notice says why it ends.
 fn go_to_next_milestone(play: &mut FreePlay) -> Result<Option<String>, InputError> {
+    if is_timed_run_stuck_for_good(play.run()) {
+        return Err(InputError::NoNextAction(play.why_no_next_step()));
+    }
     play.take_next_step()?;
     for _ in 1..MAX_STEPS_TO_MILESTONE {
         if is_at_stop(play.run()) {
