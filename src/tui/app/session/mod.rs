@@ -5,7 +5,7 @@
 //! - In [`FreePlay`], the user picks the steps.
 //!
 //! Leaving a lesson's script *forks* an *experiment*: free play on a copy of the run, in a new
-//! session on top of the lesson's. A run that the program generates, such as a bug's
+//! session on top of the lesson's. A run that the program prepares, such as a bug's
 //! counterexample, also opens as an experiment.
 //!
 //! The session itself handles what both modes have in common: selecting a message, the speed of

@@ -117,8 +117,11 @@ pub(crate) fn replay_without_bug(
 }
 
 /// Returns `play` with a passive second leader, if it comes from a page that has only one. Returns
-/// `None` otherwise, or if adding a leader would change what has happened.
+/// `None` otherwise, for a prepared run, or if adding a leader would change what has happened.
 pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
+    if play.is_prepared() {
+        return None;
+    }
     let (run, page) = (play.run(), &play.origin().frame()?.run);
     let mut setup = run.setup().clone();
     let has_lone_leader = |cluster: Cluster| cluster.leaders == 1 && !cluster.is_colocated;
