@@ -1,5 +1,5 @@
-//! The rules of a run's history, checked after random keys: going back, replaying, branching and
-//! reopening.
+//! The rules of a run's history, checked after random keys: going back, replaying, branching,
+//! starting over, reopening, and keys that are refused.
 //!
 //! A *branch* is a path from the start of the run to a step that nothing follows. A *change* is
 //! something that the user did to the run with one key or line, such as a crash. `docs/keys.md`
@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use itertools::Itertools;
 use paxoscope::engine::narration::{describe_upcoming_action, summarize_step};
-use paxoscope::engine::sim::{Action, Step};
-use paxoscope::engine::syntax::format_action;
+use paxoscope::engine::sim::{Action, Clock, Step};
+use paxoscope::engine::syntax::{Scenario, format_action};
 use paxoscope::engine::timeline::RunTree;
 use paxoscope::tui::app::{ClickTarget, Overlay, Session};
 use paxoscope::tui::scene::StatusLineTopic;
@@ -30,10 +30,22 @@ const WHAT_IFS: &[&str] = &["o right right enter", "o left left enter"];
 /// Makes the messages of timed mode slower.
 const LONGER_DELAY: &str = "o down down down down down down down down down down right enter";
 
+const CAPTION: &str = "C x enter";
+
 const STEPS: &[&str] =
     &["space", "space space space", ">", "page-down", "right", "2", "down enter"];
-const MOVES: &[&str] =
-    &["left", "left", "left left left", "right", "home", "home space space", "end", "<", "z"];
+const MOVES: &[&str] = &[
+    "left",
+    "left",
+    "left left left",
+    "page-up",
+    "right",
+    "home",
+    "home space space",
+    "end",
+    "<",
+    "z",
+];
 const CHANGES: &[&str] = &[
     "c A 0",
     "c L 0",
@@ -71,6 +83,7 @@ fn inputs() -> impl Strategy<Value = Vec<Input>> {
         2 => select(&["t", "t", LONGER_DELAY][..]).prop_map(Input::Keys),
         1 => select(WHAT_IFS).prop_map(Input::Keys),
         1 => select(LINES).prop_map(Input::Line),
+        1 => Just(Input::Keys(CAPTION)),
         1 => Just(Input::Autoplay),
         2 => any::<Index>().prop_map(Input::JumpToBranch),
         1 => Just(Input::Reopen),
@@ -350,12 +363,12 @@ proptest! {
     ) {
         let mut tui = open();
         for input in &inputs {
-            let (setup, old) = (tui.run_tree().setup().clone(), all_branches(tui.run_tree()));
+            let (file, old) = (tui.file(), all_branches(tui.run_tree()));
             send(&mut tui, input);
             let new = all_branches(tui.run_tree());
             let is_kept = |old: &TimedActions| new.iter().any(|new| new.starts_with(old));
-            // A what-if is another run.
-            prop_assert!(old.iter().all(is_kept) || *tui.run_tree().setup() != setup);
+            // A what-if is another run, and so is the one that `z` starts.
+            prop_assert!(old.iter().all(is_kept) || tui.file() != file);
         }
         send(&mut tui, &Input::JumpToBranch(branch));
         assert_replays(&mut tui, &BTreeSet::new());
@@ -384,6 +397,128 @@ proptest! {
             prop_assert_eq!(description != label, Some(run.current_node_id()) == current_end);
             prop_assert!(status.split(' ').contains(&&*run.step_number().to_string()));
         }
+    }
+}
+
+/// Returns all that is saved of the run on screen.
+fn scenario(tui: &Tui) -> Scenario {
+    tui.app.session().unwrap().to_scenario()
+}
+
+/// Returns keys that are often refused only after part of their work has been done.
+fn keys_that_fail_late() -> impl Strategy<Value = String> {
+    let (to_reconfigure, on_to_window) = ("down ".repeat(8), "down ".repeat(12));
+    let smallest_window = "left ".repeat(9);
+    select(vec![
+        // The window is too small for a reconfiguration, given the slots that are in use.
+        format!(
+            "> > s enter s enter > o {to_reconfigure}left {on_to_window}{smallest_window}enter"
+        ),
+        // A timed run is stuck, but its timers go on.
+        "c A 0 c A 1 t > > >".to_owned(),
+    ])
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { max_shrink_time: 20_000, ..cases(100) })]
+
+    #[test]
+    fn new_run_keeps_only_the_settings_and_the_starting_point(
+        open in opener(),
+        inputs in inputs(),
+        reopens: bool,
+    ) {
+        let mut tui = after(open, &inputs);
+        tui.apply(UNIQUE_FAULT).press(CAPTION);
+        let (old_file, old_scenario, old) = (tui.file(), scenario(&tui), tui.run_tree().clone());
+        let is_experiment = tui.is_in_experiment();
+
+        tui.press("z");
+        if reopens {
+            tui.press("t t").reopen();
+        }
+        let new = tui.run_tree().clone();
+        prop_assert_eq!(&new.world().context().options, &old.world().context().options);
+        prop_assert_eq!(new.clock().map(Clock::settings), old.clock().map(Clock::settings));
+        prop_assert_eq!(new.step_count_in_all_branches(), new.step_number() as usize);
+        prop_assert_eq!(new.captioned_nodes().count(), 0);
+        let mut starting_point = new.actions();
+        starting_point.retain(|action| !matches!(action, Action::SetOption(_)));
+        prop_assert!(old.actions().starts_with(&starting_point));
+        prop_assert!(is_experiment || starting_point.is_empty());
+
+        prop_assert_eq!(scenario(tui.press("space").open_saved(old_file)), old_scenario);
+    }
+
+    #[test]
+    fn clicker_goes_back_and_forth_through_the_recorded_steps(
+        open in opener(),
+        inputs in inputs(),
+        reopens: bool,
+        distance in 1..30_usize,
+    ) {
+        let mut tui = after(open, &inputs);
+        tui.apply(UNIQUE_FAULT).press(CAPTION).press("space");
+        if reopens {
+            tui.reopen();
+        }
+        let mut visited = Vec::new();
+        for _ in 0..distance {
+            let node = tui.run_tree().current_node_id();
+            if !tui.press("page-up").app.did_last_operation_fail() {
+                visited.push(node);
+            }
+        }
+        for node in visited.into_iter().rev() {
+            prop_assert_eq!(tui.press("page-down").run_tree().current_node_id(), node);
+        }
+    }
+
+    #[test]
+    fn milestone_keys_stop_at_a_recorded_fault(open in opener(), inputs in inputs(), reopens: bool) {
+        let mut tui = after(open, &inputs);
+        let fault = tui.press("space").apply(UNIQUE_FAULT).step_number();
+        tui.apply("wait; wait");
+        if reopens {
+            tui.reopen();
+        }
+        prop_assert_eq!(tui.press("<").step_number(), fault);
+        tui.press("home").press_until(">", 200, |tui| tui.step_number() >= fault);
+        prop_assert_eq!(tui.step_number(), fault);
+    }
+
+    #[test]
+    fn refused_key_changes_nothing(
+        open in opener(),
+        inputs in inputs(),
+        keys in keys_that_fail_late(),
+        more_keys in vec(select([STEPS, MOVES, CHANGES].concat()), 4),
+    ) {
+        let mut tui = after(open, &inputs);
+        for key in keys.split(' ').chain(more_keys.iter().flat_map(|keys| keys.split(' '))) {
+            // Page Down closes an experiment that has no next step.
+            let Some(before) = tui.app.session().map(Session::to_scenario) else { break };
+            if tui.press(key).app.did_last_operation_fail() {
+                prop_assert!(scenario(&tui) == before, "{key}\n{}", tui.text());
+            }
+        }
+    }
+
+    #[test]
+    fn enter_after_a_mistyped_name_does_nothing(
+        open in opener(),
+        inputs in inputs(),
+        prompt in select(&["c", "r", "e", "p", "d", "n", "n L 0"][..]),
+        name in select(&["A 7", "L 7", "Q 1", "A"][..]),
+    ) {
+        let mut tui = after(open, &inputs);
+        press_until_refused(&mut tui, prompt);
+        if tui.app.overlay().is_none() {
+            return Ok(());
+        }
+        let before = scenario(&tui);
+        prop_assert!(tui.press(name).press("enter").app.did_last_operation_fail());
+        prop_assert!(scenario(&tui) == before, "{}", tui.text());
     }
 }
 
