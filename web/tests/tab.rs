@@ -315,7 +315,8 @@ fn unchanged_run_survives_two_reloads_without_being_copied() {
 
 #[test]
 fn reloads_add_no_saved_run() {
-    for (link, keys) in [("#sandbox", "space"), ("#timed", "space"), ("#sandbox", "t space z t")] {
+    for (link, keys) in [("#sandbox", "space"), ("#timed", "space"), ("#sandbox", "t space home t")]
+    {
         let browser = Browser::default();
         let mut tab = browser.open(link);
         for _ in 0..3 {
@@ -434,6 +435,14 @@ fn phone_answers_a_question_with_one_tap() {
     let mut phone = Browser::with_lesson().open("#fixture").on_phone();
     phone.tap("Only L1.");
     assert!(phone.text().contains("A higher ballot is not enough."));
+}
+
+#[test]
+fn back_button_on_a_phone_undoes_a_fault() {
+    let mut phone = Browser::default().open("#sandbox").on_phone();
+    phone.press("space c A 0");
+    phone.tap("←");
+    assert!(phone.text().contains("That change is undone"), "{}", phone.text());
 }
 
 #[test]
@@ -575,7 +584,8 @@ fn advice_on_a_phone_names_a_button_instead_of_a_key() {
         ("! enter B", "last step"),
         ("o right", "apply"),
         ("o down left enter", "options"),
-        ("space z", "jump"),
+        ("space c A 0 left", "forward"),
+        ("t v", "untimed"),
         ("n L 0", "isolate L0"),
     ] {
         let mut phone = Browser::default().open("#sandbox").on_phone();

@@ -177,3 +177,32 @@ fn header_blames_the_acceptor_that_hid_a_vote_and_not_the_leader_that_it_misled(
     tui.resize(120, 36).apply("option bugs +hide_accepted");
     tui.press("B end").repeat("left", 5).shows("promise reports votes");
 }
+
+#[test]
+fn reset_rewinds_a_prepared_run_to_its_prepared_steps() {
+    let mut counterexample = sandbox();
+    counterexample.press("! enter B");
+    let mut found = sandbox();
+    found.enter(":", "reach A0 1 X, A1 2 Y");
+    for mut tui in [counterexample, found] {
+        let (start, end) = (tui.step_number(), tui.run_tree().branch_end());
+        for detour in ["end", "space space c A 2 space"] {
+            assert_eq!(tui.press(detour).press("z").step_number(), start);
+            assert_eq!(tui.run_tree().branch_end(), end, "{detour}");
+        }
+    }
+}
+
+#[test]
+fn derived_run_holds_only_its_own_path() {
+    let mut replay = sandbox();
+    replay.press("! enter B end F");
+    let mut found = sandbox();
+    found.press("C x enter space c A 0 left space").enter(":", "reach A0 0.0 A");
+    for tui in [replay, found] {
+        let run = tui.run_tree();
+        assert!(tui.is_in_experiment());
+        assert_eq!(run.branches().len(), 1);
+        assert!(run.captioned_nodes().all(|node| run.step_number_of(node) > run.step_number()));
+    }
+}

@@ -248,3 +248,18 @@ fn error_about_a_missing_server_names_the_server_and_not_one_of_its_roles() {
         tui.apply("elect S0").enter(":", line).shows("here is no S3");
     }
 }
+
+#[test]
+fn backspace_erases_the_last_name_of_a_side() {
+    let expected = sandbox().press("n L 0 A 0 enter").world().clone();
+    for correction in ["backspace backspace A 0", "backspace A 0", "backspace 0"] {
+        let mut tui = sandbox();
+        tui.press("n L 0 A 1").press(correction).press("enter");
+        assert_eq!(tui.world().partition(), expected.partition(), "{correction}");
+    }
+}
+
+#[test]
+fn restoring_the_last_link_says_that_slow_nodes_recover() {
+    sandbox().press("> f l A 0 x enter x enter").shows("and the slow nodes recover");
+}

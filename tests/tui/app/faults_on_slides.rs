@@ -142,3 +142,33 @@ fn log_grid_stays_when_a_panel_opens() {
     tui.press("c L 0").repeat("space", 13);
     assert!(assert_named_processes_are_drawn(tui.press("tab")) > 0);
 }
+
+#[test]
+fn added_leader_does_not_share_cut_links_that_are_all_the_old_leaders() {
+    let mut tui = slide(6, 2);
+    tui.press("x 1 x 2 c L 0").press_until("space", 40, |tui| tui.is_active(1));
+}
+
+#[test]
+fn adding_a_leader_keeps_the_captions_ahead_and_says_where_the_old_run_is() {
+    let mut tui = slide(6, 1);
+    tui.press("c A 2 space space").enter("C", "Look here");
+    let captioned = tui.run_tree().last_action().cloned();
+    tui.press("left left c L 0").shows("in Saved runs").press("j").pick("Look here");
+    assert_eq!(tui.run_tree().last_action(), captioned.as_ref());
+}
+
+#[test]
+fn experiment_on_a_slide_that_is_only_text_shows_the_cluster() {
+    slide(39, 3).press("s enter").shows("Acceptor A0");
+}
+
+#[test]
+fn run_that_is_found_from_a_slide_shows_what_an_experiment_on_it_shows() {
+    let mut tui = slide(20, 1);
+    tui.enter("/", "can it happen that A is chosen").press("end");
+    assert!(
+        tui.scene().narration.iter().any(|line| matches!(line.topic, StatusLineTopic::Chosen(_)))
+    );
+    tui.shows("thinks it's active").shows("accepted by");
+}

@@ -53,7 +53,7 @@ fn click_on_a_tab_opens_it() {
 fn click_on_a_list_entry_picks_it() {
     let mut tui = sandbox();
     tui.resize(100, 30);
-    tui.repeat("space", 14).press("z");
+    tui.repeat("space", 14).press("home");
     tui.press("j").click_on("14 steps");
     assert_eq!(tui.step_number(), 14);
 }

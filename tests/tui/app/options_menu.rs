@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use paxoscope::engine::protocol::{Cluster, ProtocolOptions};
-use paxoscope::engine::sim::{Setup, TimingSettings};
+use paxoscope::engine::protocol::{Cluster, OnPreempted, ProtocolOptions};
+use paxoscope::engine::sim::{BackOff, Setup, TimingSettings};
 use paxoscope::engine::timeline::RunTree;
 use paxoscope::tui::app::{ClickTarget, Overlay};
 use proptest::collection::vec;
@@ -12,7 +12,7 @@ use proptest::sample::select;
 
 use crate::common::screen::Tui;
 use crate::common::strategies::cases;
-use crate::tui::fixtures::{Opener, sandbox_after, slide};
+use crate::tui::fixtures::{Opener, sandbox, sandbox_after, slide};
 
 /// A run whose settings the menu could not have made, as from a file or from flags.
 fn unusual_run() -> Tui {
@@ -111,5 +111,26 @@ proptest! {
         let before = values(&tui);
         change_and_change_back(&mut tui, row, key, count);
         prop_assert_eq!(values(&tui), before);
+    }
+}
+
+#[test]
+fn back_off_that_is_changed_and_changed_back_keeps_a_duel_that_was_just_picked() {
+    let select = |tui: &mut Tui, label: &str| {
+        tui.press_until("down", 60, |tui| {
+            tui.text().lines().any(|row| row.contains(label) && row.contains('◂'))
+        });
+    };
+    for (keys, on_preempted) in [
+        ("right left", OnPreempted::Rescout),
+        ("left right", OnPreempted::Rescout),
+        ("right", OnPreempted::Wait),
+    ] {
+        let mut tui = sandbox();
+        select(tui.press("t o"), "on_preempted");
+        select(tui.press("right"), "Back-off");
+        tui.press(keys).press("enter");
+        assert_eq!(tui.world().context().options.on_preempted, on_preempted, "{keys}");
+        assert_eq!(tui.run_tree().clock().unwrap().settings().back_off, BackOff::default());
     }
 }

@@ -115,7 +115,7 @@ fn leaders_can_preempt_each_other_repeatedly() {
 fn preempt_works_in_timed_mode() {
     let mut tui = sandbox_after(L0_IS_ACTIVE);
     tui.press("t p 0");
-    tui.press_until("space", 10, |tui| tui.is_active(1));
+    tui.press_until("space", 30, |tui| tui.is_active(1));
 }
 
 #[test]

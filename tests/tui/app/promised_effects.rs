@@ -56,7 +56,7 @@ fn choosing_a_back_off_ends_the_duel_and_ending_the_duel_turns_a_back_off_on() {
     choose_back_off(&mut tui, "retry at once");
     tui.press("e enter").press_until("space", 60, |tui| tui.text().contains("is preempted"));
     tui.press("space").does_not_show("times out");
-    tui.press("D D").shows("The duel is over");
+    tui.press("D").shows("The duel is over");
     assert_eq!(tui.run_tree().clock().unwrap().settings().back_off, BackOff::Fixed);
 }
 
@@ -95,7 +95,7 @@ fn adding_a_rival_is_announced_and_keeps_autoplay_and_the_other_branches() {
     let mut tui = slide(39, 2);
     tui.press("s enter space space left left 2 g");
     let file = tui.app.workspace().files_of_open_sessions().last().cloned();
-    tui.press("c L 0").shows("with a second leader");
+    tui.press("c L 0").shows("now has a second leader");
     assert!(tui.app.needs_frequent_ticks());
     assert_ne!(tui.app.workspace().files_of_open_sessions().last(), file.as_ref());
 }

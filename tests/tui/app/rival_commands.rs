@@ -36,7 +36,7 @@ fn plan_works_at_step_0_and_explains_itself() {
 
 #[test]
 fn plan_works_at_any_step_and_after_other_faults() {
-    let starts = ["", "> > p enter > > >", "> > c A 0", "> > c L 0 > > r L 0", "t"];
+    let starts = ["", "> > p enter > > >", "> > c A 0", "> > c L 0 > > r L 0"];
     for (keys, presses) in
         sample_in_debug_build(itertools::iproduct!(starts, [0, 1, 4, 9, 13, 18, 22]))
     {
@@ -98,28 +98,19 @@ fn new_leader_keeps_its_own_command_if_a_bug_makes_it_ignore_pvalues() {
 }
 
 #[test]
-fn planned_messages_take_their_time_in_timed_mode() {
-    for keys in ["v", "p enter"] {
-        let mut tui = default_sandbox();
-        tui.press("t").repeat("space", 4).press(keys);
-        let now = |tui: &Tui| tui.run_tree().clock().unwrap().now().as_millis();
-        let start = now(&tui);
-        assert!(now(tui.press("end")) > start + 100, "{keys}");
-    }
-}
-
-#[test]
-fn plan_survives_toggling_timed_mode() {
-    for (keys, is_timed) in [("v t", true), ("t v t", false)] {
-        let mut tui = default_sandbox();
-        tui.press(keys).repeat("space", 6).shows("It must propose A, not B");
-        assert_eq!(tui.run_tree().clock().is_some(), is_timed);
-    }
-}
-
-#[test]
 fn toggling_timed_mode_does_not_bring_back_a_plan_that_was_undone() {
     let mut tui = default_sandbox();
     tui.apply("elect L0; deliver all").press("v left t space");
     assert_eq!(tui.run_tree().steps_ahead(), 0);
+}
+
+#[test]
+fn rival_commands_and_a_new_duel_are_refused_after_a_reconfiguration() {
+    let mut tui = Tui::sandbox(Cluster { standby: 2, ..Cluster::default() });
+    tui.press(">").apply("reconfigure A0 A1 A3");
+    for key in ["v", "D"] {
+        tui.press(key).shows("after a reconfiguration");
+        assert!(tui.app.did_last_operation_fail());
+    }
+    tui.apply("option on_preempted rescout").press("D").shows("The duel is over");
 }

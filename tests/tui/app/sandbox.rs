@@ -82,12 +82,55 @@ fn new_branch_keeps_the_old_one() {
 }
 
 #[test]
-fn reset_starts_over_and_keeps_the_old_run() {
+fn reset_starts_a_new_run_with_the_same_title_and_speed_and_keeps_the_old_one() {
     let mut tui = sandbox_after("crash A0; crash A1");
-    tui.press("z space");
-    assert!(tui.is_up("A0"));
-    assert_eq!(tui.run_tree().length_including_steps_ahead(), 1);
-    tui.press("j").pick("A0 crashes").shows("A1 crashes");
+    tui.enter("S", "demo").press("+ z").shows("The earlier one is in Saved runs.");
+    assert_eq!(tui.press("space g").shows("2× demo").run_tree().step_count_in_all_branches(), 1);
+    assert!(!tui.press("g j").pick("A1 crashes").is_up("A0"));
+}
+
+#[test]
+fn reset_of_a_run_without_steps_of_its_own_adds_no_saved_run() {
+    let mut tui = sandbox();
+    tui.press("space ! enter z t z t z").does_not_show("Saved runs");
+    assert_eq!(tui.app.workspace().library().saved_runs().len(), 2);
+}
+
+#[test]
+fn undoing_a_fault_says_so_but_going_back_over_a_step_does_not() {
+    let mut tui = sandbox();
+    tui.press("> c A 1 left").shows("Space leaves it out. → brings it back.");
+    assert_eq!(tui.press("left").app.notice(), None);
+}
+
+#[test]
+fn home_stops_after_the_option_changes_that_open_a_run() {
+    for rewind in ["home", "<", "j enter"] {
+        let mut tui = sandbox();
+        tui.press("! enter >").press(rewind);
+        assert_eq!(tui.step_number(), 1, "{rewind}");
+        tui.press("v end z").shows("is still on");
+    }
+    // A duel only begins with an option change, and a caption must not be skipped.
+    for keys in ["D space home", "C x enter ! enter space home"] {
+        assert_eq!(sandbox().press(keys).step_number(), 0, "{keys}");
+    }
+}
+
+#[test]
+fn jump_list_has_the_early_events_of_a_long_run() {
+    let mut run = sandbox_after("crash R1").run_tree().clone();
+    for _ in 0..250 {
+        run.apply_line("restart A0").unwrap();
+    }
+    assert_eq!(Tui::run(&run).press("j").pick("R1 crashes").step_number(), 1);
+}
+
+#[test]
+fn bug_list_opens_on_the_bug_that_is_on() {
+    let mut tui = sandbox();
+    tui.enter("!", "one vote").press("z ! enter");
+    assert!(tui.world().context().options.bugs.is_empty());
 }
 
 #[test]
@@ -160,9 +203,10 @@ fn run_at_its_step_limit_says_so_and_reset_opens_a_new_run_with_the_same_setting
         run.apply(restart.clone()).unwrap();
     }
     let mut tui = Tui::run(&run);
-    tui.shows("This run is full.").shows("[z] fresh run");
-    tui.press("z").shows("among the saved runs");
-    assert_eq!(tui.repeat("space", 3).step_number(), 3);
+    tui.shows("This run is full.").shows("[z] new run");
+    tui.press("z").shows("in Saved runs");
+    // The first step sets the window.
+    assert_eq!(tui.repeat("space", 3).step_number(), 4);
     assert_eq!(tui.world().context().options.window, 2);
     assert!(tui.run_tree().clock().is_some());
 }
@@ -210,7 +254,7 @@ fn caption_is_replaced_saved_and_shown_on_replay() {
     tui.press("space space").enter("C", "First try");
     tui.press("C ctrl-u").paste("Look at R0");
     tui.press("enter").does_not_show("First try");
-    tui.press("left c A 0").enter("C", "On a branch").press("z");
+    tui.press("left c A 0").enter("C", "On a branch").press("home");
 
     let mut reopened = Tui::home(Vec::new());
     _ = reopened.app.open_file_contents("run", &tui.saved());
@@ -468,13 +512,13 @@ fn home_screen_resumes_the_last_run_or_starts_a_new_one() {
 }
 
 #[test]
-fn run_that_was_reset_is_resumed_and_listed_with_its_steps() {
+fn run_that_was_rewound_is_resumed_and_listed_with_its_steps() {
     let mut tui = sandbox();
     tui.repeat("space", 6).press("q z");
-    tui.press("c A 0 space z q").shows("resume at step 0");
+    tui.press("c A 0 space home q").shows("resume at step 0");
     tui.press("space j").pick("A0 crashes");
     assert!(!tui.is_up("A0"));
-    tui.press("z q").click_on("Saved runs");
+    tui.press("home q").click_on("Saved runs");
     tui.shows("step 0 (2 recorded)");
 }
 

@@ -5,7 +5,7 @@
 
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::engine::syntax::Scenario;
-use paxoscope::tui::app::{ContentLibrary, Effect, SaveData};
+use paxoscope::tui::app::{ContentLibrary, Effect, Overlay, SaveData};
 
 use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{DrawnScreen, QUESTION_PAGE, sample_page};
@@ -130,8 +130,7 @@ fn reopened_experiment_does_not_rewind_to_before_its_page() {
 #[test]
 fn every_kind_of_change_is_saved() {
     let mut tui = Tui::sandbox(Cluster::default());
-    let changes =
-        "space, c A 0, left, right, C x enter, C backspace enter, S x enter, t, t, home, z";
+    let changes = "space, c A 0, left, right, C x enter, C backspace enter, S x enter, t, t, home";
     for keys in changes.split(',') {
         let mut saved = Scenario::parse("saved", &tui.press(keys).saved()).unwrap();
         saved.autosave = None;
@@ -153,7 +152,7 @@ fn run_is_listed_without_parsing_its_steps() {
         library.update_from_saved_data(&SaveData::Run("run".to_owned(), scenario));
         library.saved_runs().to_vec()
     };
-    for keys in ["> C x enter left c A 0", "> z"] {
+    for keys in ["> C x enter left c A 0", "> home"] {
         let text = Tui::sandbox(Cluster::default()).press(keys).saved();
         let head = Scenario::parse_summary_fields("run", &text).unwrap();
         assert_eq!(head.action_count(), 0);
@@ -168,4 +167,28 @@ fn cluster_that_was_set_up_without_taking_a_step_is_resumed() {
     let mut tui = Tui::home(Vec::new());
     tui.press("2 o right right enter q 2");
     assert_eq!(tui.world().cluster().acceptors, 5);
+}
+
+#[test]
+fn prompt_for_a_name_offers_the_name_of_the_run_and_needs_one() {
+    let written = |tui: &Tui| -> Vec<String> {
+        let paths = tui.effects.iter().filter_map(|effect| match effect {
+            Effect::WriteFile { path, .. } => Some(path.clone()),
+            _ => None,
+        });
+        paths.collect()
+    };
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("space S enter").shows("Type a name first").press("esc");
+    tui.enter("S", "one").press("S enter").enter("S", "two");
+    assert_eq!(written(&tui), ["one.ron", "one.ron", "two.ron"]);
+}
+
+#[test]
+fn prepared_runs_are_listed_as_experiments_despite_their_captions() {
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press(">").enter("C", "mine").press("! enter B end F space q q q").click_on("Saved runs");
+    let Some(Overlay::Picker(list)) = tui.app.overlay() else { panic!("{}", tui.text()) };
+    let groups: Vec<_> = list.entries().iter().map(|entry| entry.group.as_str()).collect();
+    assert_eq!(groups, ["With captions", "Experiments", "Experiments"]);
 }

@@ -277,3 +277,32 @@ fn moving_into_the_timed_part_of_a_run_keeps_the_tab() {
     assert_ne!(tab, PanelTab::Costs);
     assert_eq!(tui.press("home end").app.panel_state().tab(), tab);
 }
+
+#[test]
+fn takeover_and_duel_leave_the_steps_to_the_clock() {
+    let highest_round =
+        |tui: &Tui| tui.world().leaders().iter().map(|leader| leader.state.ballot_num.seqnum).max();
+    for keys in ["p enter", "D"] {
+        let mut tui = playing_timed_sandbox();
+        let now = displayed_time(tui.press("g"));
+        let round = highest_round(&tui);
+        assert_eq!(tui.press(keys).run_tree().steps_ahead(), 0, "{keys}");
+        assert_eq!(clock(&tui).now(), now);
+        assert!(highest_round(&tui) > round);
+    }
+}
+
+#[test]
+fn rival_commands_are_refused_until_timed_mode_is_off() {
+    let mut tui = sandbox();
+    tui.press("t > v").shows("Press t to turn timed mode off.");
+    assert!(!tui.press("t v").app.did_last_operation_fail());
+}
+
+#[test]
+fn duel_key_ends_the_duel_of_leaders_that_retry_at_once() {
+    let mut tui = sandbox();
+    select_next_back_off(select_next_back_off(tui.press("t")));
+    tui.press(">").shows("[D] end duel").press("D").shows("The duel is over");
+    assert_eq!(clock(&tui).settings().back_off, BackOff::default());
+}

@@ -532,3 +532,20 @@ fn what_if_says_that_steps_ahead_are_left_out() {
     tui.press("e L 1 space space home o down down down left enter");
     tui.has_caption("The steps of L1 are left out.");
 }
+
+#[test]
+fn run_with_timed_steps_ahead_or_behind_starts_afresh() {
+    for keys in ["> t > > home", "> t > t space"] {
+        let mut tui = sandbox();
+        tui.press(keys).press("o right right").shows("starts afresh").press("enter");
+        assert_eq!(tui.shows("starts afresh").run_tree().step_count_in_all_branches(), 0);
+    }
+}
+
+#[test]
+fn reset_starts_a_new_run_after_a_timed_experiment_has_started_afresh() {
+    let mut tui = slide(31, 1);
+    tui.press("t o right right enter space c A 0 z");
+    assert!(tui.is_in_experiment());
+    assert_eq!(tui.run_tree().step_count_in_all_branches(), 0);
+}
