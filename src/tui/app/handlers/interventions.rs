@@ -74,22 +74,22 @@ fn is_leader_crash(action: &Action) -> bool {
     matches!(*action, Action::Crash(machine) if leader_on(machine).is_ok())
 }
 
-/// Takes the first step by which a rival takes over from `leader`. Queues the remaining steps, except
-/// in timed mode, where the rival only starts an election and the clock does the rest.
+/// Takes the first step by which a rival takes over from `leader`. Queues the remaining steps,
+/// except in timed mode, where the rival only starts an election and the clock does the rest.
 pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> UpdateResult {
     let world = play.run().world();
     let steps = plan_preemption(world, leader)?;
     if steps.is_empty() {
         return Err(InputError::AlreadyPreempted);
     }
-    let plan = if play.is_timed() {
+    let takeover = if play.is_timed() {
         let ballot =
             Ballot { seqnum: first_unused_round(world), leader: pick_rival(world, leader)? };
         Plan::immediate(vec![Action::StartElectionWith(ballot)])
     } else {
         Plan::split_at(steps, 1)
     };
-    play.apply_plan(&plan)?;
+    play.apply_plan(&takeover)?;
     Ok(FollowUp::Nothing)
 }
 

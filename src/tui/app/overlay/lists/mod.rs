@@ -35,8 +35,8 @@ pub(crate) fn lesson_picker(library: &ContentLibrary) -> Picker {
     Picker::new("Lessons", entries.collect()).with_selected(selected.unwrap_or(0))
 }
 
-/// Returns the saved runs in display order. Runs that the user has captioned come first, so that they
-/// don't get lost among the many runs that are saved automatically.
+/// Returns the saved runs in display order. Runs that the user has captioned come first, so that
+/// they don't get lost among the many runs that are saved automatically.
 fn saved_runs_in_display_order(library: &ContentLibrary) -> Vec<&SavedRun> {
     let mut runs: Vec<_> = library.saved_runs().iter().collect();
     runs.sort_by_key(|run| run_group(run));

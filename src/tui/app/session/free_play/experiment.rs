@@ -58,27 +58,28 @@ fn prepared(
     Ok(experiment)
 }
 
-/// Creates the run that the model checker has found when asked in `play`: `plan` leads from the
-/// current state of `run` to the goal. It is laid out like `play` if it goes on from there.
+/// Creates the run that the model checker has found when asked in `source`: `plan` leads from the
+/// current state of `run` to the goal. It is laid out like `source` if it goes on from there.
 pub(crate) fn found_run(
-    play: &FreePlay,
+    source: &FreePlay,
     title: &str,
     run: &RunTree,
     plan: &Plan,
     verdict: String,
 ) -> Result<FreePlay, InputError> {
     let (start, verdict) = (run.step_number(), Some(verdict));
-    let goes_on_from_play = run.setup() == play.run().setup() && start == play.run().step_number();
-    let shows_cluster = matches!(main_content(&play.scene_input()), MainContent::Cluster);
-    let origin = match play.origin().clone() {
-        Origin::Page { frame, keeps_page_layout, .. } if goes_on_from_play && shows_cluster => {
+    let goes_on_from_source =
+        run.setup() == source.run().setup() && start == source.run().step_number();
+    let shows_cluster = matches!(main_content(&source.scene_input()), MainContent::Cluster);
+    let origin = match source.origin().clone() {
+        Origin::Page { frame, keeps_page_layout, .. } if goes_on_from_source && shows_cluster => {
             Origin::Page { start, frame, keeps_page_layout, verdict }
         }
         Origin::Page { .. } | Origin::Sandbox { .. } | Origin::Prepared { .. } => {
             Origin::Prepared { start, unsafe_setting: None, verdict }
         }
     };
-    prepared(title, run, Visibility::new(play.view().clone(), origin), plan)
+    prepared(title, run, Visibility::new(source.view().clone(), origin), plan)
 }
 
 /// Opens the counterexample of `unsafe_setting`, paused before its first step.
