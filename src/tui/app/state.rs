@@ -568,7 +568,7 @@ impl App {
                 return Ok(FollowUp::Nothing);
             }
             app.workspace.change_run_or_fork(|play| {
-                play.set_title(save_as::title_for_file(path));
+                play.set_written(path, save_as::title_for_file(path));
                 Ok(FollowUp::Nothing)
             })
         })

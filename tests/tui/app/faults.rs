@@ -263,3 +263,12 @@ fn backspace_erases_the_last_name_of_a_side() {
 fn restoring_the_last_link_says_that_slow_nodes_recover() {
     sandbox().press("> f l A 0 x enter x enter").shows("and the slow nodes recover");
 }
+
+#[test]
+fn rest_of_a_mistyped_target_does_not_run_as_keys() {
+    for keys in ["d L 0 > A 1 enter", "c l e a d e r enter"] {
+        let mut tui = sandbox();
+        let steps = tui.press("> space").step_number();
+        assert_eq!(tui.press(keys).step_number(), steps, "{keys}");
+    }
+}

@@ -75,8 +75,8 @@ fn fault_menu_has_each_heading_once() {
 fn message_prompt_does_not_read_the_1_of_a1_as_a_message_number() {
     let mut tui = sandbox_after("elect L0");
     tui.press("f X A 1").shows("a message, not a node");
+    tui.shows("[Enter] cut or restore its link in that direction");
     assert_eq!(tui.step_number(), 1);
-    tui.press("f X").shows("[Enter] cut or restore its link in that direction");
     assert_eq!(tui.press("1").step_number(), 2);
 }
 

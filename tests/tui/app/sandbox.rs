@@ -595,3 +595,9 @@ fn rejection_for_a_missed_p1a_names_the_option_that_accepts_instead() {
     tui.apply("elect L1; deliver L1>A1 p1a; deliver L0>A1 p2a");
     tui.shows("A1 rejects").does_not_show("at_least");
 }
+
+#[test]
+fn move_that_is_refused_still_pauses_autoplay() {
+    let mut tui = sandbox();
+    tui.press("g").shows("[g] pause").press("end").does_not_show("[g] pause");
+}

@@ -180,8 +180,10 @@ fn prompt_for_a_name_offers_the_name_of_the_run_and_needs_one() {
     };
     let mut tui = Tui::sandbox(Cluster::default());
     tui.press("space S enter").shows("Type a name first").press("esc");
-    tui.enter("S", "one").press("S enter").enter("S", "two");
-    assert_eq!(written(&tui), ["one.ron", "one.ron", "two.ron"]);
+    tui.enter("S", "week/one").press("S enter").enter("S", "two");
+    assert_eq!(written(&tui), ["week/one.ron", "week/one.ron", "two.ron"]);
+    // The next demonstration has the same title, but is not meant for the same file.
+    tui.press("z S enter").shows("Type a name first");
 }
 
 #[test]

@@ -10,7 +10,8 @@ use crate::tui::app::input::{AppCommand, ClickTarget, InputError, Key};
 ///
 /// An overlay closes as soon as it yields an app command, even one that then fails. It stays open
 /// after an error of its own, so that the user can correct their input. The exception is a prompt
-/// for one target, where Enter would then pick the suggested target in place of the mistyped one.
+/// for one target that refuses a digit or Enter, which end a name. Another Enter would pick the
+/// suggested target in place of the mistyped one.
 #[derive(Default)]
 pub(crate) struct OverlayHost {
     open: Option<Overlay>,
@@ -48,7 +49,7 @@ impl OverlayHost {
             return Ok(None);
         };
         let result = overlay.handle_key(key);
-        if let (Overlay::TargetPrompt(prompt), Key::Char(_) | Key::Enter, Err(_)) =
+        if let (Overlay::TargetPrompt(prompt), Key::Char('0'..='9') | Key::Enter, Err(_)) =
             (overlay, key, &result)
             && !prompt.takes_several_names()
         {

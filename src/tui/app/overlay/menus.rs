@@ -12,7 +12,6 @@ use crate::engine::syntax::example_reach_query;
 use crate::tui::app::availability::{check_available, current_options};
 use crate::tui::app::help::HelpPage;
 use crate::tui::app::input::{DescribedGoal, InputDevice, InputError, Menu};
-use crate::tui::app::library::DEFAULT_RUN_TITLE;
 use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::workspace::Workspace;
@@ -71,11 +70,10 @@ pub(crate) fn overlay_for(
 
 /// Returns the prompt for the name of the run's file, with `path` in it.
 pub(crate) fn file_name_prompt(path: &str, workspace: &Workspace) -> Result<Overlay, InputError> {
-    let text = path.strip_suffix(".ron").unwrap_or(path).to_owned();
-    // A title such as "Experiment on slides/6" would be taken for a path.
-    let is_name = |title: &&str| *title != DEFAULT_RUN_TITLE && !title.contains(['/', '\\', ':']);
-    let title = workspace.session()?.free_play().map(FreePlay::title);
-    let current_name = title.filter(is_name).map(str::to_owned);
+    let to_name = |path: &str| path.strip_suffix(".ron").unwrap_or(path).to_owned();
+    let text = to_name(path);
+    let written_path = workspace.session()?.free_play().and_then(FreePlay::written_path);
+    let current_name = written_path.map(to_name);
     command_line(LinePurpose::Save { text, current_name }, workspace, &[])
 }
 

@@ -402,7 +402,9 @@ impl Session {
             self.selector.set_choosing_by_hand(false);
         }
         match &mut self.mode {
-            Mode::FreePlay(_) => {
+            Mode::FreePlay(play) => {
+                // Even a move that is refused, such as End at the latest step, pauses autoplay.
+                play.pause();
                 self.change_free_play(|play| navigation::handle_move(play, movement))
             }
             Mode::Guided(guide) => guide.handle_move(movement, animates_plots),

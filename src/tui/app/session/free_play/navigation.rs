@@ -33,12 +33,11 @@ pub(crate) fn command_for_move(
     }
 }
 
-/// Pauses autoplay and carries out `movement`. Returns a notice, if the move has one.
+/// Carries out `movement`. Returns a notice, if the move has one.
 pub(crate) fn handle_move(
     play: &mut FreePlay,
     movement: Move,
 ) -> Result<Option<String>, InputError> {
-    play.pause();
     match movement {
         Move::Forward if play.run().steps_ahead() > 0 => play.navigate(|run| _ = run.redo()),
         Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => play.take_next_step()?,
@@ -79,8 +78,9 @@ pub(crate) fn go_to_step(play: &mut FreePlay, step: u32) -> Result<(), InputErro
     Ok(())
 }
 
-/// Returns to the start of a run that the program has prepared, such as a counterexample. The
-/// prepared steps are ahead again, even if the user has left them for another branch.
+/// Returns to the start of a run that the program has prepared, such as a counterexample, with its
+/// first branch ahead. That holds the prepared steps or, in a reopened run, those that were on
+/// screen when it was saved.
 fn rewind_prepared_run(play: &mut FreePlay) {
     let first_step = play.first_step();
     play.navigate(|run| {

@@ -33,6 +33,8 @@ const MAX_STEPS_PER_TICK: usize = 200;
 #[derive(Clone)]
 pub(crate) struct FreePlay {
     title: String,
+    /// The path that the user has last written the run to, since it was opened.
+    written_path: Option<String>,
     stepper: Stepper,
     visibility: Visibility,
     autoplay: Autoplay,
@@ -47,6 +49,7 @@ impl FreePlay {
         };
         Self {
             title: title.to_owned(),
+            written_path: None,
             stepper: Stepper::new(run, submission_mode),
             visibility,
             autoplay: Autoplay::default(),
@@ -84,7 +87,13 @@ impl FreePlay {
         &self.title
     }
 
-    pub(crate) fn set_title(&mut self, title: String) {
+    pub(crate) fn written_path(&self) -> Option<&str> {
+        self.written_path.as_deref()
+    }
+
+    /// Records that the run has been written to `path`, with this `title`.
+    pub(crate) fn set_written(&mut self, path: &str, title: String) {
+        self.written_path = Some(path.to_owned());
         self.title = title;
     }
 
