@@ -2,7 +2,6 @@
 
 use std::sync::LazyLock;
 
-use itertools::Itertools;
 use paxoscope::engine::narration::{NARRATION_WIDTH, loss_note, narrate_step};
 use paxoscope::engine::protocol::{Bug, ProcessId, StableField};
 use paxoscope::engine::sim::{Action, ActionKind, Envelope, Step};
@@ -78,22 +77,18 @@ fn note_on_lost_messages_is_true() {
 }
 
 #[test]
-fn step_is_blamed_on_a_bug_only_if_a_process_or_a_message_differs() {
-    let mut run = Run::after_unchecked(
-        "options: (bugs: [ignore_pvalues])",
-        "elect L0; propose L0 1 A; propose L1 1 A; deliver all; elect L1; phase1 L1 A0; \
-         deliver L1>A1",
-    );
-    let harmless_takeover = run.play("deliver A1>L1").unwrap();
-    assert!(STEPS.iter().any(|step| step.replay_without_bugs().is_some()));
-    for step in STEPS.iter().chain([&harmless_takeover]) {
-        let Some(correct) = step.replay_without_bugs() else {
-            continue;
-        };
-        let [sent, correctly_sent] =
-            [step, &correct].map(|step| step.sent_messages().sorted().collect_vec());
-        let has_same_processes = step.after.world.processes().eq(correct.after.world.processes());
-        assert!(!has_same_processes || sent != correctly_sent, "{:?}", step.action);
+fn step_is_blamed_on_a_bug_only_if_the_bug_changes_its_outcome() {
+    for (command, is_blamed) in [("A", false), ("B", true)] {
+        let mut run = Run::after_unchecked(
+            "options: (bugs: [ignore_pvalues])",
+            &format!(
+                "elect L0; propose L0 1 A; propose L1 1 {command}; deliver all; elect L1; \
+                 phase1 L1 A0; deliver L1>A1"
+            ),
+        );
+        // L1 ignores the votes for A, which does no harm if it wants A anyway.
+        let takeover = run.play("deliver A1>L1").unwrap();
+        assert_eq!(takeover.replay_without_bugs().is_some(), is_blamed, "{command}");
     }
 }
 

@@ -8,7 +8,7 @@ use paxoscope::engine::timeline::RunTree;
 use paxoscope::tui::app::{ClickTarget, Overlay};
 use proptest::collection::vec;
 use proptest::prelude::*;
-use proptest::sample::select;
+use proptest::sample::{Index, select};
 
 use crate::common::screen::Tui;
 use crate::common::strategies::cases;
@@ -89,9 +89,9 @@ fn showing_the_outcome_of_steps_does_not_leave_a_slide() {
     assert!(values(tui.press("o")).contains(&"Outcome of next step: shown".to_owned()));
 }
 
-/// A row that describes the cluster, a direction and a count. These rows affect each other.
-fn cluster_edit() -> impl Strategy<Value = (usize, &'static str, usize)> {
-    (0..9_usize, select(&["left", "right"][..]), 1..4_usize)
+/// A row, a direction and a count.
+fn edit() -> impl Strategy<Value = (Index, &'static str, usize)> {
+    (any::<Index>(), select(&["left", "right"][..]), 1..4_usize)
 }
 
 proptest! {
@@ -100,16 +100,17 @@ proptest! {
     #[test]
     fn changing_a_row_back_restores_every_row_whatever_was_changed_before(
         open in select(OPENERS),
-        earlier_edits in vec(cluster_edit(), 0..5),
-        (row, key, count) in cluster_edit(),
+        earlier_edits in vec(edit(), 0..8),
+        (row, key, count) in edit(),
     ) {
         let mut tui = open();
         tui.press("o");
         for (row, key, count) in earlier_edits {
+            let row = row.index(values(&tui).len());
             tui.click(&ClickTarget::Row(row)).repeat(key, count);
         }
         let before = values(&tui);
-        change_and_change_back(&mut tui, row, key, count);
+        change_and_change_back(&mut tui, row.index(before.len()), key, count);
         prop_assert_eq!(values(&tui), before);
     }
 }

@@ -93,11 +93,12 @@ fn experiment_runs_the_cluster_of_its_slide_until_it_needs_a_rival() {
 #[test]
 fn adding_a_rival_is_announced_and_keeps_autoplay_and_the_other_branches() {
     let mut tui = slide(39, 2);
-    tui.press("s enter space space left left 2 g");
-    let file = tui.app.workspace().files_of_open_sessions().last().cloned();
+    tui.press("s enter space space left left c A 2 g");
+    let (file, branch_count) = (tui.file(), tui.run_tree().branches().len());
+    assert!(branch_count > 1);
     tui.press("c L 0").shows("now has a second leader");
     assert!(tui.app.needs_frequent_ticks());
-    assert_ne!(tui.app.workspace().files_of_open_sessions().last(), file.as_ref());
+    assert_eq!(tui.open_saved(file).run_tree().branches().len(), branch_count);
 }
 
 #[test]
