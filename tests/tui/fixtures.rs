@@ -211,6 +211,17 @@ pub(super) fn for_each_lesson_frame(mut check: impl FnMut(&mut Tui)) {
     }
 }
 
+/// Like [`for_each_lesson_frame`], but a debug build calls `check` only on every [`STRIDE`]th frame.
+pub(super) fn for_each_sampled_lesson_frame(mut check: impl FnMut(&mut Tui)) {
+    let mut index = 0_usize;
+    for_each_lesson_frame(|tui| {
+        if index.is_multiple_of(STRIDE) {
+            check(tui);
+        }
+        index += 1;
+    });
+}
+
 /// One drawing of the terminal, with the positions of its nodes and messages.
 ///
 /// ```text

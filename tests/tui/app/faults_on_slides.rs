@@ -14,8 +14,8 @@ use paxoscope::lesson::lesson_frames;
 use paxoscope::tui::scene::{MainContent, StatusLineTopic};
 
 use crate::common::screen::{Tui, lesson};
-use crate::sample_in_debug_build;
 use crate::tui::fixtures::{DrawnScreen, slide};
+use crate::{reduced_in_debug_build, sample_in_debug_build};
 
 /// Keys that open an experiment: two crashes, a partition, a preemption, a duel between two
 /// leaders, and two leaders that want different commands.
@@ -65,7 +65,8 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
     let untimed = frames.iter().positions(|frame| frame.timed_part.is_none());
     let mut tui = slide(1, 1);
     let mut checked_names = BTreeMap::from(EXPERIMENT_KEYS.map(|keys| (keys, 0)));
-    for (index, keys) in sample_in_debug_build(untimed.cartesian_product(EXPERIMENT_KEYS)) {
+    let cases = sample_in_debug_build(untimed).cartesian_product(EXPERIMENT_KEYS);
+    for (index, keys) in sample_in_debug_build(cases) {
         tui.app.seek(index);
         let (key, target) = keys.split_at(1);
         if tui.press(key).app.did_last_operation_fail() || !tui.press(target).is_in_experiment() {
@@ -80,7 +81,10 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
         }
         tui.press("q");
     }
-    assert!(checked_names.values().all(|&count| count > 50), "{checked_names:?}");
+    assert!(
+        checked_names.values().all(|&count| count > reduced_in_debug_build(50)),
+        "{checked_names:?}"
+    );
 }
 
 #[test]

@@ -15,10 +15,11 @@ use paxoscope::tui::app::Key;
 
 use crate::common::screen::Tui;
 use crate::engine::timeline::link;
-use crate::scaled_case_count;
+use crate::{reduced_in_debug_build, scaled_case_count};
 
 use crate::tui::fixtures::{
-    DrawnScreen, for_each_lesson_frame, play_at_random, sample_page, sandbox_after, slide,
+    DrawnScreen, for_each_lesson_frame, for_each_sampled_lesson_frame, play_at_random, sample_page,
+    sandbox_after, slide,
 };
 
 fn digits(run: &RunTree) -> BTreeMap<Envelope, u8> {
@@ -209,7 +210,7 @@ fn first_digit_on_a_slide_shows_the_digits_and_the_second_delivers() {
 #[test]
 fn digit_on_any_page_shows_the_digits_or_says_why_not() {
     let mut experiments = 0;
-    for_each_lesson_frame(|tui| {
+    for_each_sampled_lesson_frame(|tui| {
         if tui.frame().is_exercise() || tui.frame().shows_student_result() {
             return;
         }
@@ -227,5 +228,5 @@ fn digit_on_any_page_shows_the_digits_or_says_why_not() {
         assert!(!tui.press("left").is_in_experiment());
         experiments += 1;
     });
-    assert!(experiments > 100);
+    assert!(experiments > reduced_in_debug_build(100));
 }

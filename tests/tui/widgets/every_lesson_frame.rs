@@ -15,7 +15,7 @@ use ratatui::layout::Rect;
 
 use crate::common::binary::with_stdin;
 use crate::common::screen::Tui;
-use crate::sample_in_debug_build;
+use crate::{STRIDE, sample_in_debug_build};
 
 use crate::tui::fixtures::{DrawnScreen, lessons_to_page_through, without_whitespace};
 
@@ -239,7 +239,9 @@ fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
     while !is_finished(&tui) && !tui.frame().shows_student_result() {
         assert!(frames.len() < MAX_PRESSES, "{}", tui.text());
         let expected = Expected::of(&tui);
-        problems.extend(screen_problems(&mut tui, &expected, sizes));
+        if frames.len().is_multiple_of(STRIDE) {
+            problems.extend(screen_problems(&mut tui, &expected, sizes));
+        }
         frames.push(expected);
         tui.press("page-down");
     }

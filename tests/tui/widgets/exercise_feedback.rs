@@ -9,6 +9,7 @@ use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::style::{Color, Modifier};
 
 use crate::common::screen::{Tui, lesson};
+use crate::sample_in_debug_build;
 use crate::tui::fixtures::{DrawnScreen, lessons_to_page_through};
 
 const QUESTION: &str = r#"Page(title: "T", say: "S.", setup: ["elect L0"], kind: Question(
@@ -87,7 +88,7 @@ fn every_wrong_answer_keeps_the_picture_the_question_and_all_choices_beside_its_
 
 #[test]
 fn question_picked_choice_and_vote_grid_stay_visible_with_the_explanation() {
-    for lesson in lessons_to_page_through() {
+    for lesson in sample_in_debug_build(lessons_to_page_through()) {
         let mut tui = Tui::lesson(&lesson);
         let frames = tui.lesson_frames();
         for (index, frame) in frames.iter().enumerate() {

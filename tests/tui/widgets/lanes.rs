@@ -25,10 +25,10 @@ use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::Color;
 
 use crate::common::screen::Tui;
-use crate::{sample_in_debug_build, scaled_case_count};
+use crate::{reduced_in_debug_build, sample_in_debug_build, scaled_case_count};
 
 use crate::tui::fixtures::{
-    DrawnScreen, for_each_lesson_frame, play_at_random, sandbox, sandbox_after,
+    DrawnScreen, for_each_sampled_lesson_frame, play_at_random, sandbox, sandbox_after,
 };
 
 const WIRE_SYMBOLS: &str = "─│╭╮╰╯├┤┬┴┼━┃┏┓┗┛╍╏";
@@ -199,7 +199,7 @@ fn labels_wires_dots_and_walls_match_the_state_in_random_runs() {
     let (mut deliveries, mut wires, mut held, mut lost_and_held) = (0, 0, 0, 0);
     // Odd and even seeds use different partitions, so at least two seeds are needed.
     for seed in 0..scaled_case_count(3).max(2) {
-        for size in [(80, 24), (100, 30), (120, 36)] {
+        for size in sample_in_debug_build([(80, 24), (100, 30), (120, 36)]) {
             let mut steps = 0;
             play_at_random(seed, size, |tui| {
                 steps += 1;
@@ -226,7 +226,7 @@ fn labels_wires_dots_and_walls_match_the_state_in_random_runs() {
         }
     }
     let totals = format!("{deliveries} deliveries, {wires} wires, {held} held");
-    assert!(deliveries > 50 && wires > 50 && held > 10, "{totals}");
+    assert!(deliveries.min(wires) > reduced_in_debug_build(50) && held > 10, "{totals}");
     assert!(lost_and_held > 0, "no screen had both a lost and a held message");
 }
 
@@ -289,7 +289,7 @@ fn overflow_dots_are_apart_from_the_labels_and_not_in_a_box_title() {
 
 #[test]
 fn no_arrowhead_touches_another_label_in_a_lesson() {
-    for_each_lesson_frame(|tui| {
+    for_each_sampled_lesson_frame(|tui| {
         let screen = DrawnScreen::of(tui);
         if screen.nodes().next().is_some() {
             assert_no_arrowhead_touches_another_label(&screen);

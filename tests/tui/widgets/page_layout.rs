@@ -7,6 +7,7 @@ use paxoscope::tui::scene::picture::Prominence;
 use ratatui::layout::Rect;
 
 use crate::common::screen::{Tui, lesson};
+use crate::sample_in_debug_build;
 use crate::tui::fixtures::{
     DrawnScreen, cluster, for_each_lesson_frame, lessons_to_page_through, sandbox, slide,
     without_whitespace,
@@ -28,7 +29,8 @@ fn no_box_moves_when_a_question_is_answered_or_a_task_is_solved() {
     for lesson in lessons_to_page_through() {
         let mut tui = Tui::lesson(&lesson);
         let frames = tui.lesson_frames();
-        for (index, frame) in frames.iter().enumerate() {
+        let exercises = frames.iter().enumerate().filter(|(_, frame)| frame.is_exercise());
+        for (index, frame) in sample_in_debug_build(exercises) {
             let name = format!("{}/{}", lesson.id, frame.page);
             tui.app.seek(index);
             let before = boxes(&tui);
