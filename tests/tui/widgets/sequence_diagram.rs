@@ -2,13 +2,17 @@
 //!
 //! A broadcast is drawn as a *fan*: one arrow that branches to each receiver.
 
+use std::time::Duration;
+
+use paxoscope::engine::protocol::Cluster;
 use paxoscope::engine::sim::ActionClass;
 use paxoscope::tui::widgets::screens::phone;
-use paxoscope::tui::widgets::{self, DisplayOptions, SequenceFigure};
+use paxoscope::tui::widgets::{self, Arrow, DisplayOptions, SequenceFigure};
 
+use crate::common::random_run::Schedule;
 use crate::common::screen::{Tui, lesson};
-
-use crate::tui::fixtures::sandbox_after;
+use crate::scaled_case_count;
+use crate::tui::fixtures::{sandbox, sandbox_after};
 
 /// Returns a page with the diagram of `actions`, for one leader that holds a proposal.
 fn page(actions: &str) -> Tui {
@@ -139,4 +143,67 @@ fn text_about_a_crash_does_not_cover_the_cross_on_the_lifeline() {
         let row = text.lines().nth(row_of(&text, "crashes")).unwrap();
         assert!(row.contains('✗'), "{text}");
     }
+}
+
+/// Checks the arrows of characters against the graphical ones, which slant from the sending step.
+fn check_where_arrows_start(tui: &Tui, first_step: u32) {
+    let scene = tui.scene();
+    let figure = SequenceFigure::new(&scene.history, first_step).unwrap();
+    let cells = figure.render_as_text(DisplayOptions::default());
+    let text = widgets::buffer_to_string(&cells);
+    // The first step is in row 2. A message that was sent before that step starts in row 1.
+    let step_in_row = |y: u16| tui.run_tree().step_at(first_step + u32::from(y) - 2).unwrap();
+    for Arrow { tail, head, .. } in figure.render_with_arrows(DisplayOptions::default()).1 {
+        let step = step_in_row(head.y);
+        let sender = step.action.envelope().unwrap().from;
+        let has_acted =
+            (tail.y + 1..head.y).any(|y| step_in_row(y).action.actors().contains(&sender));
+        let is_delayed = has_acted || !step.before.world.is_up(sender);
+        let leaves_delay_line = "├┤╰╯".contains(cells[(tail.x + 1, head.y)].symbol());
+        assert_eq!(leaves_delay_line, is_delayed, "row {}:\n{text}", head.y);
+        if is_delayed {
+            let starts = if tail.y == 1 { "╎" } else { "╮┬┤┼" };
+            let symbol = cells[(tail.x + 1, tail.y)].symbol();
+            assert!(starts.contains(symbol), "rows {} to {}:\n{text}", tail.y, head.y);
+        }
+        // An arrow that only crosses a delay line must not seem to start it.
+        if step.messages_put_in_flight().next().is_none() {
+            let symbol = cells[(head.x + 1, head.y)].symbol();
+            assert!(!"┬┼".contains(symbol), "row {}:\n{text}", head.y);
+        }
+    }
+}
+
+#[test]
+fn every_arrow_starts_where_its_message_was_sent() {
+    check_where_arrows_start(sandbox().press("> >").repeat("space", 6), 1);
+    for seed in 0..scaled_case_count(100) {
+        let clusters = [Cluster::default(), Cluster::new_colocated(3, 2)];
+        let mut run = Tui::sandbox(clusters[seed as usize % 2]).run_tree().clone();
+        let mut schedule = Schedule::new(seed, Schedule::tolerated_kinds());
+        for _ in 0..120 {
+            run.apply_at_time(Duration::ZERO, schedule.next(run.world()).unwrap()).unwrap();
+        }
+        let tui = Tui::run(&run);
+        check_where_arrows_start(&tui, 1);
+        check_where_arrows_start(&tui, 40);
+    }
+}
+
+#[test]
+fn message_sent_in_a_hidden_step_does_not_come_from_above_the_diagram() {
+    let mut tui = Tui::pages(
+        r#"Page(title: "Diagram", say: "Words.", panels: [sequence], hides: [propose],
+            start: NewRun(cluster: (leaders: 1, replicas: 1)),
+            shows: ["replicas.decisions", "L0.proposals", "acceptors.accepted"],
+            kind: Demo(actions: ["elect L0; deliver all; put k v; deliver all"]))"#,
+    );
+    let text = tui.resize(100, 50).text();
+    assert!(!text.lines().take(row_of(&text, "p1a")).any(|row| row.contains('╎')), "{text}");
+}
+
+#[test]
+fn narrow_panel_still_says_that_a_message_is_lost() {
+    let mut tui = sandbox();
+    tui.resize(120, 32).redraw().press("> > space space d enter space tab").shows("response lost");
 }

@@ -24,7 +24,7 @@ use crate::engine::sim::{ActionClass, Detail, Envelope, Step};
 use crate::engine::timeline::RunTree;
 use crate::engine::wording::truncate;
 use crate::tui::scene::RunHistory;
-use crate::tui::widgets::text::{first_fitting_text, highlight_notation};
+use crate::tui::widgets::text::{display_width, first_fitting_text, highlight_notation};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 
 /// The greatest distance between two lifelines that have captions beside them, in columns.
@@ -150,7 +150,7 @@ impl<'a> StepMargin<'a> {
 }
 
 /// Returns the caption of `steps`, which are one step or the deliveries of one broadcast. It names
-/// the message, or else summarizes the step. A note such as "lost" follows if `width` allows.
+/// the message, or else summarizes the step. A note such as "chosen" follows if `width` allows.
 pub(super) fn caption_of_steps(
     history: &RunHistory<'_>,
     steps: &[&Step],
@@ -159,6 +159,9 @@ pub(super) fn caption_of_steps(
     let (view, Some(step)) = (history.view, steps.first()) else {
         return Line::default();
     };
+    if let ActionClass::Loss(envelope) = step.action.class() {
+        return lost_message_line(history, envelope, width);
+    }
     let mut line = match delivered_or_dropped_message(step) {
         Some(envelope) => message_line(history, envelope, width),
         None => highlight_notation(
@@ -168,9 +171,7 @@ pub(super) fn caption_of_steps(
     };
     let makes_pvalue_chosen = |step: &&Step| step.after.monitor.newly_chosen_pvalue().is_some();
     let lost = steps.iter().flat_map(|step| shown_losses(history, step)).collect_vec();
-    let note = if matches!(step.action.class(), ActionClass::Loss(_)) {
-        Span::styled(" lost", BOLD)
-    } else if delivers_late_reply(step) {
+    let note = if delivers_late_reply(step) {
         Span::styled(" not needed", DIM)
     } else if steps.iter().any(makes_pvalue_chosen) && view.shows_concept(HideableConcept::Chosen) {
         Span::styled(" chosen", BOLD)
@@ -184,6 +185,21 @@ pub(super) fn caption_of_steps(
     if line.width() + note.width() <= width.into() {
         line.push_span(note);
     }
+    line
+}
+
+/// Returns the message of `envelope` and the word "lost". If both don't fit in `width` columns, the
+/// message is reduced to its kind.
+fn lost_message_line(history: &RunHistory<'_>, envelope: &Envelope, width: u16) -> Line<'static> {
+    const NOTE: &str = " lost";
+    let room = width.saturating_sub(NOTE.len() as u16);
+    let shortest = history.view.notation(Detail::Minimal).message(&envelope.message);
+    let mut line = if display_width(&shortest) <= room {
+        message_line(history, envelope, room)
+    } else {
+        Line::from(truncate(envelope.message.kind().name(), room))
+    };
+    line.push_span(Span::styled(NOTE, BOLD));
     line
 }
 

@@ -13,9 +13,12 @@
 //! │              ◁────●     A1's reply is in flight, as a stub
 //! ```
 //!
+//! The delay lines of one sender share a column. Each joins it in the row of its sending, and any
+//! other arrow is drawn across it.
+//!
 //! A *mark* is a symbol on a lifeline, such as the `✗`, for what a step does to that process.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
@@ -211,12 +214,55 @@ const DELIVERY_MARK: &str = "•";
 const LIFELINE: StyledSymbol = ("│", DIM);
 const LOSS_MARK: StyledSymbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
 
+/// The row of a step. `None` stands for a step above the diagram, and compares as earlier than any
+/// row.
+type StepRow = Option<usize>;
+
+/// The row that sent each copy of each message in flight, oldest copy first.
+struct SendingRows<'a>(BTreeMap<&'a Envelope, VecDeque<StepRow>>);
+
+impl<'a> SendingRows<'a> {
+    /// Starts with the messages that are in flight in the `world` of the first row.
+    fn new(world: &'a World) -> Self {
+        let messages = world.network().messages_with_copy_counts();
+        let rows = messages.map(|(envelope, count)| (envelope, (0..count).map(|_| None).collect()));
+        Self(rows.collect())
+    }
+
+    /// Returns `None` if `envelope` was sent in a step that the page hides.
+    fn of_oldest_copy(&self, envelope: &Envelope) -> Option<StepRow> {
+        self.0.get(envelope)?.front().copied()
+    }
+
+    /// Records `step`, which is drawn in `row`. Assumes that copies of a message arrive in order.
+    fn record(&mut self, step: &'a Step, row: usize) {
+        if let Some(rows) = step.action.envelope().and_then(|envelope| self.0.get_mut(envelope)) {
+            if delivered_or_dropped_message(step).is_some() {
+                rows.pop_front();
+            } else if let Some(&duplicated) = rows.front() {
+                rows.push_front(duplicated);
+            }
+        }
+        // A crash loses the messages between the processes of that machine.
+        if let ActionClass::Crash(machine) | ActionClass::Restart(machine) = step.action.class() {
+            self.0.retain(|envelope, _| {
+                !(machine.hosts(envelope.from) && machine.hosts(envelope.to))
+            });
+        }
+        for envelope in step.messages_put_in_flight() {
+            self.0.entry(envelope).or_default().push_back(Some(row));
+        }
+    }
+}
+
 /// The cells of a diagram, by row and then by column.
 struct Canvas<'a> {
     lifelines: &'a Lifelines<'a>,
     cells: Vec<Vec<StyledSymbol>>,
     /// The sides that a delay line touches in each cell.
     delay_lines: Vec<Vec<Borders>>,
+    /// The cells in which a delay line turns into an arrow, as `(row, column)`.
+    delay_line_ends: BTreeSet<(usize, usize)>,
 }
 
 impl<'a> Canvas<'a> {
@@ -239,6 +285,7 @@ impl<'a> Canvas<'a> {
         Self {
             lifelines,
             delay_lines: vec![vec![Borders::NONE; lifelines.width()]; cells.len()],
+            delay_line_ends: BTreeSet::new(),
             cells,
         }
     }
@@ -257,32 +304,30 @@ impl<'a> Canvas<'a> {
     /// Draws a delay line for each message that would otherwise seem to leave after a later step of
     /// its sender, or while its sender is down.
     fn draw_delay_lines(&mut self, entries: &[DiagramEntry<'_>]) {
-        // Events above the first row are not in these maps. Looking one up gives `None`, which
-        // compares as earlier than any row.
-        let mut sending_rows = BTreeMap::new();
-        let mut last_action_rows = BTreeMap::new();
         let worlds = self.lifelines.worlds_before(entries);
+        let Some(first_world) = worlds.first() else {
+            return;
+        };
+        let mut sending_rows = SendingRows::new(first_world);
+        let mut last_action_rows = BTreeMap::new();
         for ((row, entry), world) in entries_with_start_rows(entries).zip(worlds) {
-            for envelope in entry.messages() {
-                let Some((from, _)) = self.lifelines.arrow_columns(envelope) else {
-                    continue;
-                };
-                let sent = sending_rows.get(envelope);
-                if last_action_rows.get(&envelope.from) > sent || !world.is_up(envelope.from) {
-                    self.draw_delay_line(from + 1, sent.copied(), row);
-                }
+            let arrows = entry.messages().into_iter().filter_map(|envelope| {
+                let (column, _) = self.lifelines.arrow_columns(envelope)?;
+                Some((envelope.from, column, sending_rows.of_oldest_copy(envelope)?))
+            });
+            let arrows: Vec<_> = arrows.collect();
+            // The arrows of a fan share their trunk, so either all of them are delayed or none is.
+            let is_delayed = |process| {
+                let last_action = last_action_rows.get(&process).copied();
+                !world.is_up(process)
+                    || arrows.iter().any(|&(from, _, sent)| from == process && last_action > sent)
+            };
+            for &(_, column, sent) in arrows.iter().filter(|(from, ..)| is_delayed(*from)) {
+                self.draw_delay_line(column + 1, sent, row);
             }
             let last_row = row + entry.height() - 1;
             for step in entry.steps() {
-                let network = step.after.world.network();
-                if let Some(gone) = delivered_or_dropped_message(step)
-                    .filter(|envelope| !network.contains(envelope))
-                {
-                    sending_rows.remove(gone);
-                }
-                for envelope in step.messages_put_in_flight() {
-                    sending_rows.entry(envelope).or_insert(last_row);
-                }
+                sending_rows.record(step, last_row);
                 last_action_rows
                     .extend(step.action.actors().into_iter().map(|actor| (actor, last_row)));
             }
@@ -290,7 +335,8 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws a delay line down to row `end`. Without a `start`, it comes from above the diagram.
-    fn draw_delay_line(&mut self, column: usize, start: Option<usize>, end: usize) {
+    fn draw_delay_line(&mut self, column: usize, start: StepRow, end: usize) {
+        self.delay_line_ends.insert((end, column));
         for row in start.unwrap_or(0)..=end {
             let sides = &mut self.delay_lines[row][column];
             sides.insert(if Some(row) == start { Borders::LEFT } else { Borders::TOP });
@@ -356,11 +402,11 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws an arrow's line up to column `end`. The line starts at the sender's delay line if
-    /// there is one, and otherwise at the sender's lifeline, in column `from`.
+    /// one ends in `row`, and otherwise at the sender's lifeline, in column `from`.
     fn draw_shaft(&mut self, row: usize, (from, end): (usize, usize), shaft: StyledSymbol) {
         let (delay_line, (_, style)) = (from + 1, shaft);
         let sides = self.delay_lines[row][delay_line];
-        if !sides.contains(Borders::TOP) {
+        if !self.delay_line_ends.contains(&(row, delay_line)) {
             self.fill_between(row, (from, end), shaft);
             self.cells[row][from] = ("●", style);
             return;
@@ -370,15 +416,15 @@ impl<'a> Canvas<'a> {
         self.cells[row][delay_line] = (junction_symbol(sides | direction), style);
     }
 
-    /// Draws an arrowhead beside the lifeline in column `to`, or on it if a delay line is in the
-    /// way.
+    /// Draws an arrowhead beside the lifeline in column `to`, or on it if a delay line starts
+    /// beside it.
     fn draw_head(&mut self, row: usize, (from, to): (usize, usize), step: &Step, style: Style) {
         let (head, mut column) = if from < to { ("▶", to - 1) } else { ("◀", to + 1) };
         // The arrow makes the mark of a delivery redundant, but not that of a loss or a rejection.
         if is_delivery_without_rejection(self.lifelines.history, step) {
             self.cells[row][to] = LIFELINE;
             let delay_line = self.delay_lines[row][column];
-            if !delay_line.is_empty() {
+            if delay_line.contains(Borders::LEFT) {
                 self.cells[row][column] =
                     (junction_symbol(delay_line | Borders::LEFT | Borders::RIGHT), style);
                 column = to;
