@@ -42,6 +42,6 @@ pub use milestone::Milestone;
 pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and, join_with_or};
 pub use progress::{progress_wordings, repair_advice, timed_stall_reason, untimed_stall_reason};
 pub use roles::leader::takeover_note;
-pub use step::{narrate_step, preview_action_narration, summarize_step};
+pub use step::{narrate_step, preview_action_narration, summarize_step, without_comparison};
 pub use view_options::{HideableConcept, ProcessGroup, ViewItem, ViewOptions};
 pub use violation::{SafetyStatus, describe_violation};

@@ -13,6 +13,9 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, NotEnabled, State, Step};
 use crate::engine::wording::truncate;
 
+/// Separates the narration of a step from what correct Paxos would have done instead.
+const COMPARISON_OPENING: &str = " In correct Paxos: ";
+
 /// Returns what happens in `step`, most important fact first.
 ///
 /// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). The
@@ -34,7 +37,12 @@ pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
         return narration;
     }
     let difference = without_common_leading_sentences(&bug_free_narration, &narration);
-    format!("{narration} In correct Paxos: {difference}")
+    format!("{narration}{COMPARISON_OPENING}{difference}")
+}
+
+/// Returns the `narration` of a step without the part on what correct Paxos would have done.
+pub fn without_comparison(narration: &str) -> &str {
+    narration.split_once(COMPARISON_OPENING).map_or(narration, |(actual, _)| actual)
 }
 
 /// Returns `text` without the leading sentences that it shares with `other`.

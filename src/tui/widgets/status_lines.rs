@@ -19,6 +19,7 @@ use super::text::{
 };
 use super::theme;
 use super::theme::{BOLD, DIM, PLAIN, VIOLATION};
+use crate::engine::narration::without_comparison;
 use crate::engine::wording::truncate;
 use crate::tui::app::App;
 use crate::tui::scene::{NarrationStyle, Scene, StatusLine, StatusLineTopic};
@@ -33,6 +34,7 @@ struct WrappedStatusLine {
     topic: StatusLineTopic,
     /// The label of the first row, or an empty string.
     label: &'static str,
+    text: String,
     rows: Vec<String>,
     text_width: u16,
     /// Whether this is a notice of several lines, which the arrow keys scroll.
@@ -148,6 +150,7 @@ impl WrappedStatusLine {
         Self {
             topic: line.topic,
             label,
+            text: line.text.clone(),
             rows,
             text_width,
             can_scroll: line.topic == StatusLineTopic::Notice && line.text.lines().count() > 1,
@@ -159,6 +162,12 @@ impl WrappedStatusLine {
         let Some(last) = usize::from(height).checked_sub(1) else {
             return Vec::new();
         };
+        // Half of a comparison may lack the very difference, and so say that there is none.
+        let narrates_step = self.topic.is_last_step() || self.topic == StatusLineTopic::Next;
+        if self.rows.len() > height.into() && narrates_step {
+            self.rows =
+                wrap_with_hanging_indent(without_comparison(&self.text), self.text_width, "");
+        }
         if self.rows.len() > height.into() {
             let rest = self.rows.split_off(last).join(" ");
             self.rows.push(if self.can_scroll {
@@ -196,9 +205,10 @@ pub(super) fn style_status_text(topic: StatusLineTopic, text: &str) -> Line<'sta
     }
 }
 
-/// Returns as many whole sentences of `text` as fit in `width`, truncating the first if none fits.
+/// Returns as many whole sentences of `text` as fit in `width`, followed by `…`. Truncates the first
+/// sentence if none fits.
 fn truncate_at_sentence_end(text: &str, width: u16) -> String {
-    let prefixes = text.match_indices(". ").map(|(end, _)| &text[..=end]);
+    let prefixes = text.match_indices(". ").map(|(end, _)| format!("{} …", &text[..=end]));
     let longest = prefixes.take_while(|prefix| display_width(prefix) <= width).last();
-    longest.map_or_else(|| truncate(text, width), str::to_owned)
+    longest.unwrap_or_else(|| truncate(text, width))
 }
