@@ -95,8 +95,10 @@ pub enum LogCell {
     Decided(CommandId),
     /// It performed this command, but then lost its `slot_out` in a crash, so it will do so again.
     ToPerformAgain(CommandId),
-    /// It has performed this command, or skipped it as a duplicate of an earlier slot's command.
+    /// It has performed this command.
     Performed(CommandId),
+    /// It has skipped this command, which is also in an earlier slot.
+    Skipped(CommandId),
 }
 
 impl LogCell {
@@ -106,6 +108,7 @@ impl LogCell {
             Self::Proposed(_) => Some("proposed"),
             Self::Decided(_) => Some("behind a gap"),
             Self::ToPerformAgain(_) => Some("to repeat"),
+            Self::Skipped(_) => Some("skipped"),
             Self::Empty | Self::Performed(_) => None,
         }
     }
@@ -149,7 +152,15 @@ fn replica_log_cell(replica: &Replica, slot: Slot) -> LogCell {
     let has_no_gap = || {
         (replica.slot_out.0..slot.0).all(|earlier| replica.decisions.contains_key(&Slot(earlier)))
     };
+    // With the bug `NoDedup`, a replica performs the duplicate too.
+    let is_skipped = |command| {
+        replica.earlier_slot_deciding(slot, command).is_some()
+            && replica.log.iter().filter(|&&performed| performed == command).count() < 2
+    };
     match (replica.decisions.get(&slot), replica.proposals.get(&slot)) {
+        (Some(command), _) if slot < replica.slot_out && is_skipped(*command) => {
+            LogCell::Skipped(*command)
+        }
         (Some(command), _) if slot < replica.slot_out => LogCell::Performed(*command),
         (Some(command), _) if has_no_gap() => LogCell::ToPerformAgain(*command),
         (Some(command), _) => LogCell::Decided(*command),

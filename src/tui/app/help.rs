@@ -36,7 +36,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("PHASE 1  ?", "The leader is collecting promises."),
     ("PREEMPTED  ↓", "The leader has heard of a higher ballot."),
     ("✗ CRASHED", "Down. Its gray box shows what is on disk. ~ means slow."),
-    ("A  (A)  A?", "In the log: performed, decided behind a gap, only proposed."),
+    ("A (A) A? -A-", "In the log: performed, behind a gap, only proposed, skipped."),
     ("✓ ·", "In the vote grid: has accepted, has not accepted."),
 ];
 

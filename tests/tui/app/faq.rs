@@ -135,7 +135,7 @@ fn legend_glossary_and_lessons_are_searchable_but_not_listed_for_browsing() {
     let mut tui = search("");
     let browsed = listed(&tui);
     for (query, label) in [
-        ("what does A? mean", "Legend: A  (A)  A?"),
+        ("what does A? mean", "Legend: A (A) A? -A-"),
         ("⊘", "Legend: ⊘ lost"),
         ("what is ballot_num", "Glossary: ballot_num"),
         ("lesson on garbage collection", "Lesson: Garbage collection"),

@@ -123,7 +123,7 @@ pub(super) fn chosen_cell_span(
 }
 
 /// Returns the text of `cell`. If it doesn't fit in `cell_width` columns, including a gap, the name
-/// is shortened. Without its `?` or `()`, a command would read as performed.
+/// is shortened. Without its `?`, `()` or dashes, a command would read as performed.
 pub(super) fn log_cell_span(
     history: &RunHistory<'_>,
     cell: LogCell,
@@ -138,6 +138,7 @@ pub(super) fn log_cell_span(
         LogCell::Decided(command) | LogCell::ToPerformAgain(command) => {
             Span::styled(format!("({})", name(command, 2)), BOLD)
         }
+        LogCell::Skipped(command) => Span::styled(format!("-{}-", name(command, 2)), DIM),
         LogCell::Performed(command) => {
             Span::styled(name(command, 0), theme::command_colors(command).as_fill())
         }

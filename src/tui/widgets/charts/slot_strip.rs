@@ -134,8 +134,12 @@ impl<'a> SlotStrip<'a> {
         let mut line = Line::from(Span::styled(replica.id.to_string(), BOLD));
         pad_to_width(&mut line, LOG_LABEL_WIDTH - 1);
         for (&slot, &cell) in self.grid.slots.iter().zip(cells) {
-            let (mut span, meaning) = self.cell_span_and_meaning(replica, slot, cell);
-            legend.extend(meaning.map(|meaning| (span.to_string(), meaning)));
+            let mut span = if cell == LogCell::Empty && is_gap(replica, slot) {
+                Span::raw("")
+            } else {
+                log_cell_span(self.history, cell, self.cell_width)
+            };
+            legend.extend(cell.legend_text().map(|meaning| (span.to_string(), meaning)));
             let text = truncate(&span.content, self.cell_width - 1);
             let width = usize::from(self.cell_width - 1);
             if is_gap(replica, slot) {
@@ -155,23 +159,6 @@ impl<'a> SlotStrip<'a> {
         }
         line.extend(self.grid.slots.last().map(|last| bracket(last.next())));
         line
-    }
-
-    fn cell_span_and_meaning(
-        &self,
-        replica: &Replica,
-        slot: Slot,
-        cell: LogCell,
-    ) -> (Span<'static>, Option<&'static str>) {
-        match cell {
-            LogCell::Performed(command)
-                if replica.earlier_slot_deciding(slot, command).is_some() =>
-            {
-                (Span::styled(format!("-{command}-"), DIM), Some("skipped"))
-            }
-            LogCell::Empty if is_gap(replica, slot) => (Span::raw(""), None),
-            _ => (log_cell_span(self.history, cell, self.cell_width), cell.legend_text()),
-        }
     }
 
     /// Returns `slot_out` and `slot_in` below their slots, and the requests that wait for a slot.
