@@ -253,10 +253,13 @@ pub fn process_status_wordings(
             .filter(|step| step.action.envelope().is_some_and(|envelope| envelope.to == process))
             .and_then(|step| pmax_wordings(view, step)),
         Some(ProcessRef::Leader(leader)) if shows_status => {
-            leader.state.preempted_by.map(|ballot| vec![format!("preempted by {ballot}")])
+            let wordings =
+                |ballot| vec![format!("preempted by {ballot}"), format!("lost to {ballot}")];
+            leader.state.preempted_by.map(wordings)
         }
         Some(ProcessRef::Replica(replica)) if shows_status && replica.state.awaits_decision() => {
-            Some(vec![format!("waiting for slot {}", replica.state.slot_out)])
+            let slot = replica.state.slot_out;
+            Some(vec![format!("waiting for slot {slot}"), format!("awaits slot {slot}")])
         }
         Some(ProcessRef::Acceptor(_)) => {
             last_step.and_then(|step| forgotten_vote_wordings(view, step, process))
@@ -294,7 +297,11 @@ fn reported_vote_wordings(view: &ViewOptions, pvalues: &[PValue]) -> Option<Vec<
     }
     let listed = comma_separated(pvalues.iter().map(|&pvalue| view.pvalue_notation(pvalue)));
     let command = view.command_name(highest.command);
-    Some(vec![format!("reported: {listed}"), format!("knows of a vote for {command}")])
+    Some(vec![
+        format!("reported: {listed}"),
+        format!("knows of a vote for {command}"),
+        format!("reported: {command}"),
+    ])
 }
 
 /// If the leader applies pmax in `step`, returns wordings of the vote that pmax picked, such as

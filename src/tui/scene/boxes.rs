@@ -14,6 +14,7 @@ use crate::engine::narration::{
 use crate::engine::protocol::{Ballot, ClientId, LeaderId, Phase, ProcessId};
 use crate::engine::sim::{
     AcceptorStatus, Action, FailureDetector, Machine, ProcessField, Step, World,
+    recent_process_fields,
 };
 
 /// The limit on the entries of a list such as `accepted`. No box on screen has room for more.
@@ -131,6 +132,7 @@ fn client_view<'a>(input: &SceneInput<'a>, id: ClientId) -> Option<ClientView<'a
     Some(ClientView {
         name: name_view(input, id.into()),
         command: latest.and_then(|id| Some((id, &context.command(id)?.op))),
+        is_up: input.run.world().is_up(id.into()),
         is_done: pending.is_none(),
         time_waited: pending.and_then(|id| clock?.metrics().pending_command_age(id, input.now?)),
     })
@@ -229,17 +231,17 @@ fn role_badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
     }
 }
 
-/// Returns the fields of `process` that survive a crash, and the fields that don't.
+/// Returns all fields of `process` that survive a crash, and the fields of its box that don't.
 fn stored_and_lost_fields(
     world: &World,
     process: ProcessId,
 ) -> (Vec<ProcessField>, Vec<ProcessField>) {
-    let collects_garbage = world.context().options.garbage_collection;
-    let fields = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);
-    fields
-        .iter()
-        .filter(|field| collects_garbage || **field != ProcessField::GcSlot)
-        .partition(|field| field.is_on_disk(world, process))
+    let fields = recent_process_fields(world, process, 0).into_iter().map(|(field, _)| field);
+    let (stored, mut lost): (Vec<_>, Vec<_>) =
+        fields.partition(|field| field.is_on_disk(world, process));
+    let in_box = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);
+    lost.retain(|field| in_box.contains(field));
+    (stored, lost)
 }
 
 /// Returns `true` if `process` did something in `step` that is worth marking. A crash already has

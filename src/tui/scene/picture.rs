@@ -152,6 +152,8 @@ pub enum NodeBadge {
 pub struct ClientView<'a> {
     /// Its name.
     pub name: NameView,
+    /// Whether it is running.
+    pub is_up: bool,
     /// Its latest command, if it has submitted any.
     pub command: Option<(CommandId, &'a Op)>,
     /// Whether that command has a response.

@@ -75,12 +75,11 @@ fn status_shows_preemption_and_pending_slots() {
             submit C0 put k c; deliver C0>R0"
         ),
     );
-    let line = |process: &str| {
+    let wordings = |process: &str| {
         process_status_wordings(&default_view(), &run.state.world, None, process.parse().unwrap())
-            .pop()
     };
-    assert_eq!(line("L0").unwrap(), "preempted by 0.1");
-    assert_eq!(line("R0").unwrap(), "waiting for slot 1");
+    assert_eq!(wordings("L0"), ["preempted by 0.1", "lost to 0.1"]);
+    assert_eq!(wordings("R0"), ["waiting for slot 1", "awaits slot 1"]);
 }
 
 #[test]

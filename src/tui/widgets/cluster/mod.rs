@@ -44,7 +44,7 @@ pub(super) use figure::render_to_fit;
 pub(super) use layout::{COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH};
 use layout::{ClusterLayout, GridAreas};
 use message_layer::MessageLayer;
-use node::process_name_span;
+use node::{fill_as_crashed, process_name_span};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect};
 use ratatui::style::Style;
@@ -122,19 +122,34 @@ fn draw_client(notation: Notation, client: &ClientView<'_>, area: Rect, buf: &mu
         inner = block.inner(area);
         block.render(area, buf);
     }
+    let status = client_status(client);
     if let Some((command, op)) = client.command {
-        let status = match (client.is_done, client.time_waited) {
-            (true, _) => "  done".to_owned(),
-            (false, Some(age)) => format!("  {}", format_seconds(age)),
-            (false, None) => "  waiting".to_owned(),
-        };
-        let room = inner.width.saturating_sub((line.width() + status.len()) as u16);
+        let room = inner.width.saturating_sub((line.width() + status.width()) as u16);
         let (name, op) = (notation.command(command), notation.op(op));
         let text = first_fitting_text([format!("{name} {op}"), name], room);
         line.extend(highlight_notation(&text, PLAIN));
-        line.push_span(Span::styled(status, DIM));
     }
+    line.push_span(status);
     line.render(inner, buf);
+    if !client.is_up {
+        fill_as_crashed(area, buf);
+    }
+}
+
+/// Returns the text that follows a client's command, including the gap before it.
+fn client_status(client: &ClientView<'_>) -> Span<'static> {
+    if !client.is_up {
+        return Span::styled("  crashed", BOLD);
+    }
+    if client.command.is_none() {
+        return Span::default();
+    }
+    let status = match (client.is_done, client.time_waited) {
+        (true, _) => "done".to_owned(),
+        (false, Some(age)) => format_seconds(age),
+        (false, None) => "waiting".to_owned(),
+    };
+    Span::styled(format!("  {status}"), DIM)
 }
 
 fn draw_partition_walls(layout: &ClusterLayout<'_>, buf: &mut Buffer) {

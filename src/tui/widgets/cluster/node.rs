@@ -21,13 +21,14 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Padding, Widget};
 
 use super::fields::{StyledField, field_in_reverse_video};
-use crate::engine::narration::{ReplyStatus, Tally, VisibleField, first_that_fits};
+use crate::engine::narration::{ReplyStatus, Tally, VisibleField};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{FailureDetector, ProcessField};
 use crate::engine::wording::{comma_separated, format_count};
 use crate::tui::scene::picture::{NameView, NodeBadge, NodeView};
 use crate::tui::widgets::text::{
-    draw_lines, first_fitting_text, format_seconds, highlight_notation, nth_row, role_name,
+    display_width, draw_lines, first_fitting_text, format_seconds, highlight_notation, nth_row,
+    role_name,
 };
 use crate::tui::widgets::theme;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN, SELECTED};
@@ -212,31 +213,34 @@ impl NodeView {
         area: Rect,
         footer_width: u16,
     ) -> (Vec<Line<'static>>, Option<Line<'static>>) {
-        let status = self.status_lines(area.width);
+        let status = self.status_lines();
         let spare_rows = area.height - fields.len() as u16;
         let status_rows = (spare_rows / 2).min(status.len() as u16);
         let mut lines = self.format_fields(fields, area.width, spare_rows - status_rows);
 
-        let styled = |text: &String, width| {
-            highlight_notation(&drop_leading_words_to_fit(text, width), PLAIN)
+        let styled = |wordings: &Vec<String>, width| {
+            let text = wordings.iter().find(|text| display_width(text) <= width)?;
+            Some(highlight_notation(text, PLAIN))
         };
         let free_rows = usize::from(area.height) - lines.len();
-        lines.extend(status.iter().take(free_rows).map(|text| styled(text, area.width)));
+        let in_box = status.iter().take(free_rows);
+        lines.extend(in_box.map(|wordings| styled(wordings, area.width).unwrap_or_default()));
         let footer = match &self.tally {
             Some(tally) => Some(tally_line(self, tally, fields, footer_width)),
-            None => status.get(free_rows).map(|text| styled(text, footer_width)),
+            None => status.get(free_rows).and_then(|wordings| styled(wordings, footer_width)),
         };
         (lines, footer)
     }
 
-    /// Returns what the process is waiting for, the most important line first.
-    fn status_lines(&self, width: u16) -> Vec<String> {
+    /// Returns what the process is waiting for, the most important line first. Each line has
+    /// several wordings, longest first.
+    fn status_lines(&self) -> Vec<Vec<String>> {
         let mut lines = Vec::new();
         if let Some((detector, time_left)) = self.election_countdown {
             lines.extend(election_countdown_lines(&detector, time_left));
         }
         if !self.status_wordings.is_empty() {
-            lines.push(first_that_fits(width.into(), self.status_wordings.clone()));
+            lines.push(self.status_wordings.clone());
         }
         lines
     }
@@ -343,14 +347,19 @@ pub(super) fn tally_line(
         .unwrap_or_default()
 }
 
-fn election_countdown_lines(detector: &FailureDetector, time_left: Duration) -> [String; 2] {
+fn election_countdown_lines(detector: &FailureDetector, time_left: Duration) -> [Vec<String>; 2] {
     let fraction_left = time_left.div_duration_f64(detector.timeout).min(1.0);
     let filled = (fraction_left * GAUGE_WIDTH as f64).ceil() as usize;
     let gauge = "█".repeat(filled) + &"░".repeat(GAUGE_WIDTH - filled);
     let rival = detector.rival.map_or("peers".to_owned(), |rival| rival.to_string());
+    let (time, unanswered) = (format_seconds(time_left), detector.unanswered_pings);
     [
-        format!("timeout {gauge} {}", format_seconds(time_left)),
-        format!("ping {rival}: {} unanswered", detector.unanswered_pings),
+        vec![
+            format!("timeout {gauge} {time}"),
+            format!("{gauge} {time}"),
+            format!("timeout {time}"),
+        ],
+        vec![format!("ping {rival}: {unanswered} unanswered"), format!("pings {rival}")],
     ]
 }
 
@@ -362,12 +371,6 @@ pub(super) const fn optional_fields(process: ProcessId) -> &'static [ProcessFiel
         }
         ProcessId::Client(_) | ProcessId::Leader(_) | ProcessId::Acceptor(_) => &[],
     }
-}
-
-/// Drops leading words of `text` until it fits, because the number that matters is at the end.
-fn drop_leading_words_to_fit(text: &str, width: u16) -> String {
-    let suffixes = text.match_indices(' ').map(|(space, _)| &text[space + 1..]);
-    first_fitting_text([text].into_iter().chain(suffixes).map(str::to_owned), width)
 }
 
 /// Returns `name`: in brackets if a prompt (such as which node to crash) offers it, and highlighted
