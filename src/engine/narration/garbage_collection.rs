@@ -51,7 +51,7 @@ fn describe_collection_step(
 ) -> Option<StepDescription> {
     Some(match (branch, process) {
         (GarbageCollectionBranch::ProgressReceived { from }, ProcessId::Leader(id)) => {
-            describe_progress_message(view, step, id, from)
+            describe_progress_message(step, id, from)
         }
         (GarbageCollectionBranch::CollectReceived { gc_slot }, ProcessId::Acceptor(id)) => {
             describe_collect_message(step, id, gc_slot)
@@ -67,12 +67,7 @@ fn describe_collection_step(
     })
 }
 
-fn describe_progress_message(
-    view: &ViewOptions,
-    step: &Step,
-    id: LeaderId,
-    from: ReplicaId,
-) -> StepDescription {
+fn describe_progress_message(step: &Step, id: LeaderId, from: ReplicaId) -> StepDescription {
     let [before, after] = [&step.before, &step.after].map(|state| state.world.leader_state(id));
     let gc_slot = after.gc_slot;
     if gc_slot > before.gc_slot {
@@ -83,25 +78,14 @@ fn describe_progress_message(
         };
         return StepDescription { text, summary: format!("{id} collects slots below {gc_slot}") };
     }
-    let slot_out = reported_slot_out(after, from);
+    let slot_out = after.slot_outs.get(&from).copied().unwrap_or_default();
     let opening = format!("{id} notes that {from} has reached slot {slot_out}");
     let text = if slot_out > gc_slot {
-        let behind = step
-            .after
-            .world
-            .cluster()
-            .replicas()
-            .filter(|&replica| reported_slot_out(after, replica) < slot_out);
-        let behind = view.process_list(behind, "the others");
-        format!("{opening}, and waits to hear from {behind}.")
+        format!("{opening}, and waits to hear from a majority.")
     } else {
         format!("{opening}. It has nothing new to collect.")
     };
     StepDescription { text, summary: format!("{id} notes the progress of {from}") }
-}
-
-fn reported_slot_out(leader: &Leader, replica: ReplicaId) -> Slot {
-    leader.slot_outs.get(&replica).copied().unwrap_or_default()
 }
 
 fn describe_collect_message(step: &Step, id: AcceptorId, gc_slot: Slot) -> StepDescription {

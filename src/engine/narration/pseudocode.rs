@@ -11,7 +11,7 @@ use super::listing::{PseudocodeTrace, header, line, listing};
 use super::roles::replica::caches_results;
 use super::roles::{acceptor, client, commander, leader, replica, scout};
 use super::view_options::ViewOptions;
-use crate::engine::protocol::{HandlerBranch, MessageKind, OnLowerP2b, ProcessId};
+use crate::engine::protocol::{HandlerBranch, MessageKind, OnLowerP2b, ProcessId, Slot};
 use crate::engine::sim::{Action, Event, ProcessRef, Step};
 use crate::engine::wording::format_count;
 
@@ -44,7 +44,10 @@ static DEFINITIONS: Listing = Listing {
         &line("acceptor: ballot_num = none, accepted = {}"),
         &line("leader: ballot_num = (0, leader id)"),
         &line("scout(b), commander(b, s, c): waitfor = acceptors"),
-        &line("replica: slot_in = slot_out = 1"),
+        &line("replica: slot_in = slot_out = 1").with_text_if(
+            |options| options.first_slot != Slot(1),
+            "replica: slot_in = slot_out = the first slot",
+        ),
         &line("pmax(r): per slot, the highest ballot's command"),
         &line("x <| y: all of y, and x for slots that y lacks"),
         &line("to b: only b's scout or commander gets this reply"),

@@ -177,11 +177,12 @@ impl<'a> ReplicaStepNarrator<'a> {
         let (id, slot_out) = (self.id, self.after.slot_out);
         let name = self.view.command_name(command);
         let learns = format!("{id} learns that {name} is decided for slot {slot}");
+        let only_learns = |text| StepDescription {
+            text,
+            summary: format!("{id} learns that {name} gets slot {slot}"),
+        };
         if slot_out <= slot {
-            return StepDescription {
-                text: format!("{learns}, but must perform slot {slot_out} first."),
-                summary: format!("{id} learns that {name} gets slot {slot}"),
-            };
+            return only_learns(format!("{learns}, but must perform slot {slot_out} first."));
         }
         if let Some(earlier) = self.earlier_slot_of_duplicate(slot) {
             let skips = format!("{id} skips slot {slot}");
@@ -192,6 +193,10 @@ impl<'a> ReplicaStepNarrator<'a> {
                 ),
                 summary: format!("{id} skips a duplicate of {name}"),
             });
+        }
+        // A replica that lost its decisions in a crash may have passed this slot already.
+        if self.performed.is_empty() {
+            return only_learns(format!("{learns}."));
         }
         let performs = self.performed_commands_clause();
         let short = format!("{id} {performs}.");
