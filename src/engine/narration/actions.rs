@@ -90,7 +90,7 @@ fn network_fault_label(view: &ViewOptions, verb: &str, envelope: &Envelope) -> S
 
 /// Returns the links that `partition` restores in `world`, provided that it cuts no new ones.
 pub(super) fn restored_links(world: &World, partition: &Partition) -> Option<Partition> {
-    world.partition().filter(|earlier| earlier.cuts_all_links_of(partition))?.difference(partition)
+    world.partition()?.links_restored_by(partition)
 }
 
 fn restored_links_label(links: &Partition) -> String {

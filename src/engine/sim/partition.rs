@@ -74,6 +74,12 @@ impl Partition {
         other.cut_links.is_subset(&self.cut_links)
     }
 
+    /// Returns the links that work again if `next` replaces this partition. Returns `None` if there
+    /// are none, or if `next` also cuts other links.
+    pub(crate) fn links_restored_by(&self, next: &Self) -> Option<Self> {
+        self.difference(next).filter(|_| self.cuts_all_links_of(next))
+    }
+
     /// Returns `true` if every cut link leads to or from `machine`.
     pub(crate) fn cuts_only_links_of(&self, machine: Machine) -> bool {
         self.cut_links.iter().all(|&(from, to)| from == machine || to == machine)

@@ -544,7 +544,10 @@ impl<'a> TimedRunMetrics<'a> {
     }
 
     fn measurements(&self) -> Measurements {
-        self.clock.measure(self.time_range().start..self.now)
+        // An interval excludes its end, where the current step is. At 0 s it stays empty, because a
+        // rate over a nanosecond would be absurd.
+        let end = if self.now.is_zero() { self.now } else { self.now + Duration::from_nanos(1) };
+        self.clock.measure(self.time_range().start..end)
     }
 
     fn summary_line(&self, width: u16) -> Line<'static> {
@@ -557,7 +560,8 @@ impl<'a> TimedRunMetrics<'a> {
         }
         let measured = self.measurements();
         let Some(latency) = measured.median_latency else {
-            return Line::styled("no response yet", DIM);
+            // A command that was submitted before the clock started has no latency.
+            return Line::styled(if measured.commands == 0 { "no response yet" } else { "" }, DIM);
         };
         let latency = format!("latency {} ms", latency.as_millis());
         let load = measured.leader_utilization * 100.0;

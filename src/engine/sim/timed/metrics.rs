@@ -11,7 +11,7 @@ use super::settings::TimingSetting;
 use crate::engine::protocol::{
     Ballot, ClientBranch, Cluster, CommandId, HandlerBranch, LeaderBranch, Op, ProcessId,
 };
-use crate::engine::sim::{Action, ActionClass, Event, Machine, OptionChange, World};
+use crate::engine::sim::{Action, ActionClass, Event, Machine, OptionChange, Partition, World};
 
 /// The interval at which [`Totals`] are saved. A measurement that uses them is exact only if its
 /// start and end are multiples of this interval.
@@ -29,8 +29,12 @@ pub enum TimeAxisMark {
     Crash(Machine),
     /// A machine restarted.
     Restart(Machine),
+    /// A machine lost its disk and restarted.
+    DiskLoss(Machine),
     /// Links were cut.
     LinkCut,
+    /// Some of the cut links were restored.
+    LinkRepair,
     /// A machine became slow.
     Slowdown(Machine),
     /// The network was healed.
@@ -161,6 +165,8 @@ pub struct Metrics {
     /// The time of the last step.
     now: Duration,
     cluster: Cluster,
+    /// The partition after the last step. It tells whether the next one cuts or restores links.
+    partition: Option<Partition>,
     /// The submission time of each command that is not yet complete.
     submission_times: OrdMap<CommandId, Duration>,
     /// The latency of each completed command, keyed by completion time and then by order of
@@ -292,6 +298,7 @@ impl Metrics {
         let mut metrics = Self {
             now: Duration::ZERO,
             cluster: world.cluster(),
+            partition: world.partition().cloned(),
             submission_times: OrdMap::new(),
             completions: OrdMap::new(),
             messages: 0,
@@ -315,8 +322,9 @@ impl Metrics {
     }
 
     pub(super) fn observe(&mut self, action: &Action, events: &[Event], world: &World) {
-        if let Some(mark) = mark_for(action) {
+        if let Some(mark) = mark_for(action, self.partition.as_ref()) {
             self.record_mark(self.now, mark);
+            self.partition = world.partition().cloned();
         }
         self.slot_out = self.slot_out.max(world.most_advanced_replica().slot_out.0);
         for event in events {
@@ -354,7 +362,16 @@ impl Metrics {
     }
 }
 
-fn mark_for(action: &Action) -> Option<TimeAxisMark> {
+/// Returns the mark for `action`, if it has one. `earlier` is the partition before the action.
+fn mark_for(action: &Action, earlier: Option<&Partition>) -> Option<TimeAxisMark> {
+    if let Action::Partition(partition) = action
+        && earlier.and_then(|earlier| earlier.links_restored_by(partition)).is_some()
+    {
+        return Some(TimeAxisMark::LinkRepair);
+    }
+    if let Action::Wipe(machine) = *action {
+        return Some(TimeAxisMark::DiskLoss(machine));
+    }
     if let Action::SetOption(change) = *action {
         return Some(TimeAxisMark::ProtocolOptionChange(change));
     }

@@ -76,7 +76,9 @@ impl Widget for ThroughputPlot<'_> {
         Line::styled("0 ┼", DIM).right_aligned().render(origin, buf);
         heading_line("", axis.width).render(axis, buf);
         let [start, elections] = split_off_scale(election_row);
-        let seconds = format!("{:.0} s ", self.time_range.start.as_secs_f64());
+        let seconds = self.time_range.start.as_secs_f64().round();
+        let seconds =
+            first_fitting_text([format!("{seconds} s "), format!("{seconds}s")], SCALE_WIDTH);
         Line::styled(seconds, DIM).right_aligned().render(start, buf);
         let elections = if election_row_height > 0 { elections } else { axis };
         self.draw_marks(axis, elections, buf);
@@ -119,7 +121,9 @@ impl ThroughputPlot<'_> {
         for row in scale.rows() {
             Line::styled("│", DIM).right_aligned().render(row, buf);
         }
-        Line::styled(format!("{top} ┤"), DIM).right_aligned().render(nth_row(scale, 0), buf);
+        let labels = [format!("{top} ┤"), format!("{top}┤"), format!("{}k┤", top / 1000.0)];
+        let label = first_fitting_text(labels, SCALE_WIDTH);
+        Line::styled(label, DIM).right_aligned().render(nth_row(scale, 0), buf);
         // Rounding up keeps a low bar from looking like an outage.
         let levels = area.height * LEVELS_PER_ROW;
         let level_of = |height: f64| (height * f64::from(levels) / top).ceil() as u64;
@@ -138,10 +142,12 @@ impl ThroughputPlot<'_> {
                 TimeAxisMark::Election(ballot) => {
                     ("▴", theme::leader_style(ballot.leader), elections)
                 }
-                TimeAxisMark::Crash(_) => ("✗", FAULT, axis),
+                TimeAxisMark::Crash(_) | TimeAxisMark::DiskLoss(_) => ("✗", FAULT, axis),
                 TimeAxisMark::LinkCut => ("║", FAULT, axis),
                 TimeAxisMark::Slowdown(_) => ("~", FAULT, axis),
-                TimeAxisMark::Restart(_) | TimeAxisMark::NetworkRepair => ("+", HEALTHY, axis),
+                TimeAxisMark::Restart(_)
+                | TimeAxisMark::LinkRepair
+                | TimeAxisMark::NetworkRepair => ("+", HEALTHY, axis),
                 TimeAxisMark::Reconfiguration(_)
                 | TimeAxisMark::TimingChange(_)
                 | TimeAxisMark::ProtocolOptionChange(_) => ("┴", PLAIN, axis),
@@ -198,7 +204,9 @@ fn describe_mark(mark: TimeAxisMark) -> Option<String> {
         TimeAxisMark::Election(_) => return None,
         TimeAxisMark::Crash(machine) => format!("{machine} crashes"),
         TimeAxisMark::Restart(machine) => format!("{machine} restarts"),
+        TimeAxisMark::DiskLoss(machine) => format!("{machine} loses its disk"),
         TimeAxisMark::LinkCut => "partition".to_owned(),
+        TimeAxisMark::LinkRepair => "links restored".to_owned(),
         TimeAxisMark::Slowdown(machine) => format!("{machine} is slow"),
         TimeAxisMark::NetworkRepair => "network heals".to_owned(),
         TimeAxisMark::ProtocolOptionChange(protocol_change) => {
