@@ -182,7 +182,8 @@ impl Clock {
     ) -> bool {
         let longest_silence =
             self.longest_round_trip(leader, rival, world).max(self.settings.ping_interval);
-        self.settings.back_off != BackOff::AtOnce && self.settings.timeout > longest_silence
+        self.settings.back_off != BackOff::AtOnce
+            && self.detectors.timeout_if_preempted(leader, &self.settings) > longest_silence
     }
 
     /// Returns `true` if `leader` could start an election even if `rival` answered every ping: a
@@ -194,8 +195,8 @@ impl Clock {
         world: &World,
     ) -> bool {
         let detector = self.failure_detector_of_leader(leader);
-        let time_left =
-            detector.map_or(self.settings.timeout, |detector| detector.time_left(self.now));
+        let timeout = self.detectors.timeout_of(leader, &self.settings);
+        let time_left = detector.map_or(timeout, |detector| detector.time_left(self.now));
         let longest_silence =
             self.settings.ping_interval + self.longest_round_trip(leader, rival, world);
         self.leaders_before_first_election.contains(&leader)

@@ -67,8 +67,22 @@ pub(super) struct FailureDetectors {
 }
 
 impl FailureDetectors {
-    fn timeout_of(&self, leader: LeaderId, settings: &TimingSettings) -> Duration {
+    /// Returns how long `leader` waits for a pong: the base timeout, unless AIMD has changed it.
+    pub(super) fn timeout_of(&self, leader: LeaderId, settings: &TimingSettings) -> Duration {
         self.adapted_timeouts.get(&leader).copied().unwrap_or(settings.timeout)
+    }
+
+    /// Returns how long `leader` would wait for a pong if it were preempted now.
+    pub(super) fn timeout_if_preempted(
+        &self,
+        leader: LeaderId,
+        settings: &TimingSettings,
+    ) -> Duration {
+        let timeout = self.timeout_of(leader, settings);
+        if settings.back_off != BackOff::Adaptive || self.is_watching_rival(leader) {
+            return timeout;
+        }
+        (timeout * 2).min(settings.timeout * MAX_AIMD_FACTOR)
     }
 
     pub(super) fn get(
@@ -171,11 +185,8 @@ impl FailureDetectors {
                     watch.last_heard = now;
                 }
             }
-            HandlerBranch::Leader(LeaderBranch::Preempted { .. })
-                if is_adaptive && !self.is_watching_rival(leader) =>
-            {
-                let limit = settings.timeout * MAX_AIMD_FACTOR;
-                self.adapted_timeouts.insert(leader, limit.min(timeout * 2));
+            HandlerBranch::Leader(LeaderBranch::Preempted { .. }) if is_adaptive => {
+                self.adapted_timeouts.insert(leader, self.timeout_if_preempted(leader, settings));
             }
             HandlerBranch::Commander(CommanderBranch::P2bQuorum { pvalue })
                 if Some(pvalue.slot) > self.highest_decided_slot =>
