@@ -90,10 +90,8 @@ impl VerdictWriter<'_> {
         let chosen =
             end.chosen_commands_in_slot(slot).map(|(command, _)| command.name()).collect_vec();
         let quorum = end.quorum_for_slot(slot);
-        let may_have_voted = |acceptor| wanted.by_acceptor.get(&acceptor) != Some(&None);
-        // A bug or a wiped disk can erase votes, so an acceptor without any may still have voted.
-        if is_plain_paxos(self.start) && !quorum.with_replies_where(may_have_voted).is_reached() {
-            return format!("Nothing is chosen, because no {} has voted.", quorum.noun());
+        if let Some(reason) = self.why_nothing_is_chosen(wanted, quorum) {
+            return format!("Nothing is chosen, because {reason}.");
         }
         let commands = match (&chosen[..], wanted.vote_shared_by(quorum, slot)) {
             ([only], Some(vote)) if *only == vote.command.name() => {
@@ -112,6 +110,44 @@ impl VerdictWriter<'_> {
             ([], _) => "nothing",
         };
         format!("This run chooses {commands}, but highest votes alone may not show what is chosen.")
+    }
+
+    /// Returns why no run that ends in the `wanted` votes has chosen a command, if they prove that.
+    ///
+    /// Suppose that a command is chosen in ballot b. Then a phase 2 `quorum` has highest votes in b
+    /// or above. If quorums intersect, all votes in b or above are also for that command.
+    fn why_nothing_is_chosen(
+        &self,
+        wanted: &HighestPValues,
+        quorum: QuorumTally,
+    ) -> Option<String> {
+        // A bug or a wiped disk can erase votes, so an acceptor without any may still have voted.
+        if !is_plain_paxos(self.start) {
+            return None;
+        }
+        let may_have_quorum_above = |ballot: Option<Ballot>| {
+            let may_have_voted = |acceptor| {
+                let listed = wanted.by_acceptor.get(&acceptor);
+                listed.is_none_or(|vote| vote.map(|(voted_in, _)| voted_in) > ballot)
+            };
+            quorum.with_replies_where(may_have_voted).is_reached()
+        };
+        let noun = quorum.noun();
+        if !may_have_quorum_above(None) {
+            return Some(format!("no {noun} has voted"));
+        }
+        let votes = wanted.by_acceptor.values().flatten();
+        let &(_, latest) = votes.clone().max()?;
+        let &(ballot, rival) =
+            votes.filter(|(_, command)| command.name() != latest.name()).max()?;
+        if !self.start.world.context().quorums_intersect() || may_have_quorum_above(Some(ballot)) {
+            return None;
+        }
+        Some(format!(
+            "no {noun} has voted above ballot {}, and a command chosen up to that ballot would \
+             have ruled out {rival} or {latest}",
+            self.ballot_text(ballot)
+        ))
     }
 
     /// Returns the sentence that says what the next leader proposes, or `None` if the question

@@ -728,6 +728,7 @@ impl Case {
             && !self.start.monitor.has_deviated_from_correct_paxos();
         let (kind, expected) = match &chosen[..] {
             [] if has_too_few_voters => ("too few voters", "Nothing is chosen".to_owned()),
+            [] if sentence.contains("ruled out") => ("ruled out", "Nothing is chosen".to_owned()),
             [] => ("nothing", "This run chooses nothing, but".to_owned()),
             [only] if is_shared => ("shared", format!("{only} is chosen, because")),
             [only] => ("overwritten", format!("This run chooses {only}, but")),
@@ -789,5 +790,71 @@ fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
     }
     assert!(kinds.len() > 300, "{}", kinds.len());
     let counts = kinds.iter().flatten().counts();
-    assert_eq!(counts.len(), 8, "{counts:?}");
+    assert_eq!(counts.len(), 9, "{counts:?}");
+}
+
+/// The highest vote of each acceptor, as `(round, command)`.
+type HighestVotes = Vec<Option<(u32, u16)>>;
+
+/// Searches every run of single-decree Paxos with four ballots and three commands. Returns the
+/// highest votes at the end of each run, and whether that run has chosen a command.
+fn outcomes_of_all_runs(acceptors: usize, quorums: [usize; 2]) -> BTreeSet<(HighestVotes, bool)> {
+    let mut outcomes = BTreeSet::from([(vec![None; acceptors], false)]);
+    for round in 0..4 {
+        for (votes, is_chosen) in outcomes.clone() {
+            let commands = votes.iter().combinations(quorums[0]).flat_map(|reported| {
+                let highest = reported.into_iter().flatten().max();
+                highest.map_or(0..3, |&(_, command)| command..command + 1)
+            });
+            for (command, voters) in commands.unique().cartesian_product((0..acceptors).powerset())
+            {
+                let mut votes = votes.clone();
+                for &voter in &voters {
+                    votes[voter] = Some((round, command));
+                }
+                outcomes.insert((votes, is_chosen || voters.len() >= quorums[1]));
+            }
+        }
+    }
+    outcomes
+}
+
+#[test]
+fn nothing_is_said_to_be_chosen_only_if_no_run_with_those_votes_chooses() {
+    let mut claims_with_a_quorum_of_voters = 0;
+    // The last two pairs of quorums don't intersect.
+    for (acceptors, quorums) in [(3, [2, 2]), (3, [1, 3]), (4, [2, 3]), (3, [1, 2]), (4, [2, 2])] {
+        let [phase1, phase2] = quorums;
+        let fields = format!(
+            "cluster: (acceptors: {acceptors}, leaders: 1), \
+             options: (phase1_quorum: {phase1}, phase2_quorum: {phase2})"
+        );
+        let start = &state_after(&fields, "");
+        let outcomes = Vec::from_iter(outcomes_of_all_runs(acceptors, quorums));
+        for seed in 0..scaled_case_count(200) {
+            let rng = &mut Rng::new(seed);
+            let (votes, _) = rng.pick(&outcomes).unwrap();
+            let listed =
+                (0..acceptors).filter(|&id| id == 0 || rng.next_below(5) > 0).collect_vec();
+            let mut parts = listed.iter().map(|&id| match votes[id] {
+                Some((round, command)) => format!("A{id} {round}.0 v{command}"),
+                None => format!("A{id} none"),
+            });
+            let question = parts.join(", ");
+            let goal = &parse_goal(start, &question);
+            let Some(run) = built_run(start, goal).filter(|run| !run.is_empty()) else {
+                continue;
+            };
+            let writer = VerdictWriter { goal, goal_clause: "", start, question: None };
+            if !writer.write(&Verdict::Yes(run)).conclusions[0].starts_with("Nothing is chosen") {
+                continue;
+            }
+            let counterexample = outcomes.iter().find(|(other, is_chosen)| {
+                *is_chosen && listed.iter().all(|&id| other[id] == votes[id])
+            });
+            assert_eq!(counterexample, None, "{fields}: {question}");
+            claims_with_a_quorum_of_voters += usize::from(votes.iter().flatten().count() >= phase2);
+        }
+    }
+    assert!(claims_with_a_quorum_of_voters > 20, "{claims_with_a_quorum_of_voters}");
 }
