@@ -1,6 +1,11 @@
 //! What the screen says and draws is true of the run: its sentences, pictures and numbers.
 
-use paxoscope::engine::protocol::Cluster;
+use std::time::Duration;
+
+use paxoscope::engine::protocol::{Cluster, ProtocolOptions, Slot};
+use paxoscope::engine::sim::{BackOff, TimingSettings};
+use paxoscope::engine::timeline::next_timed_action;
+use paxoscope::lesson::pseudocode_with_lesson_links;
 use paxoscope::tui::app::Session;
 
 use super::timed_mode::play_for_seconds;
@@ -255,4 +260,110 @@ fn review_asks_the_model_checker_a_question_that_earlier_steps_do_not_affect() {
     let say = lesson("review").pages.last().unwrap().say.to_string();
     let question = say.split('`').nth(1).unwrap();
     sandbox().press("> >").enter(":", question).shows("Yes, in");
+}
+
+#[test]
+fn comparison_with_correct_paxos_is_whole_or_absent() {
+    let mut tui = sandbox_after("option bugs +no_repropose");
+    tui.press("B end left left left");
+    tui.resize(100, 24).shows("and performs A.").does_not_show("In correct Paxos");
+    tui.resize(200, 50).shows("In correct Paxos: R1 performs A. It also proposes");
+}
+
+#[test]
+fn log_marks_a_slot_as_skipped_only_if_the_replica_skipped_it() {
+    let decide_twice = "elect L0; put k v; deliver all; propose L0 2 A; deliver all";
+    sandbox_after(decide_twice).resize(120, 32).shows("-A- = skipped");
+    let mut tui = sandbox_after(&format!("option bugs +no_dedup; {decide_twice}"));
+    tui.resize(120, 32).shows("log: [A, A]").does_not_show("-A-");
+}
+
+#[test]
+fn measurements_include_the_current_step() {
+    let mut tui = sandbox();
+    tui.press("t").press_until("space", 80, |tui| tui.text().contains("receives the response"));
+    tui.shows("latency ").shows(" ms");
+}
+
+#[test]
+fn status_in_a_narrow_box_makes_sense() {
+    sandbox().press(">").repeat("space", 5).press("n R 1 enter").shows("awaits slot 1");
+}
+
+#[test]
+fn crashed_box_counts_the_fields_that_the_state_tab_has_on_disk() {
+    let mut tui = sandbox_after("crash R1");
+    tui.shows("4 fields on disk");
+    assert_eq!(tui.resize(120, 50).press("i R 1").text().matches("(disk)").count(), 4);
+}
+
+#[test]
+fn crashed_client_looks_crashed() {
+    let mut tui = sandbox_after("put k v; crash C0");
+    tui.resize(120, 32).shows("Client C0   crashed");
+    // On a tall screen, a client has a box.
+    tui.resize(120, 50).shows(" crashed ");
+}
+
+#[test]
+fn garbage_collection_waits_only_for_a_majority_of_replicas() {
+    let mut tui = Tui::sandbox(Cluster { replicas: 3, ..Cluster::default() });
+    tui.apply("option garbage_collection true");
+    tui.press_until("space", 100, |tui| tui.text().contains("waits to hear"));
+    tui.shows("waits to hear from a majority");
+}
+
+#[test]
+fn replica_that_learns_a_lost_decision_again_performs_nothing() {
+    let mut tui = sandbox_after(
+        "option stable -replica.decisions; elect L0; put k v; deliver all; restart R0; elect L1; \
+         phase1 L1 A0 A1; phase2 L1 A0 A1; deliver L1>R0",
+    );
+    tui.shows("R0 learns that A is decided for slot 1.");
+}
+
+#[test]
+fn pseudocode_starts_at_the_first_slot_of_the_run() {
+    for (first_slot, text) in [(1, "1"), (0, "the first slot")] {
+        let options = ProtocolOptions { first_slot: Slot(first_slot), ..Default::default() };
+        let expected = format!("replica: slot_in = slot_out = {text}");
+        assert!(pseudocode_with_lesson_links(&options).iter().any(|line| line.text == expected));
+    }
+}
+
+#[test]
+fn plot_marks_each_event_as_what_it_is() {
+    let mut tui = sandbox();
+    tui.resize(120, 36).press("t space").apply("partition L1 | A0, L1 | A1");
+    tui.apply("partition L1 | A0").shows("s: links restored");
+    tui.apply("wipe A2").shows("s: A2 loses its disk");
+}
+
+#[test]
+fn scale_of_a_plot_keeps_its_leading_digits() {
+    let mut tui = Tui::pages(
+        r#"Page(title: "Plot", say: "Words.", timed: (
+            cluster: (leaders: 1, clients: 1), plot: latency,
+            parts: [(say: "Words.", timetable: ["at 0s with delay=2000", "at 30s"])]))"#,
+    );
+    tui.press("space").shows("15000┤");
+}
+
+#[test]
+fn leaders_stop_competing_once_their_timeouts_have_adapted() {
+    let settings = TimingSettings {
+        back_off: BackOff::Adaptive,
+        timeout: Duration::from_millis(200),
+        ..TimingSettings::default()
+    };
+    let mut run = sandbox().run_tree().clone();
+    run.set_timing(Some(settings)).unwrap();
+    while let Some((time, action)) = next_timed_action(&run).filter(|(time, _)| time.as_secs() < 15)
+    {
+        run.apply_at_time(time, action).unwrap();
+    }
+    let mut tui = Tui::run(&run);
+    for _ in 0..60 {
+        tui.press("space").does_not_show("may stall");
+    }
 }
