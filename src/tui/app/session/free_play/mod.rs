@@ -19,7 +19,6 @@ pub(crate) mod navigation;
 pub(crate) mod options;
 mod origin;
 pub(crate) mod resume;
-mod scheduler;
 mod state;
 mod stepper;
 mod unsafe_setting;

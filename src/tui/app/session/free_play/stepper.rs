@@ -1,17 +1,23 @@
 //! A run that always knows its next step, which the "Next:" status line announces and Space takes.
+//!
+//! If the run has a [recorded step to replay](RunTree::node_to_replay), as it does after going
+//! back, that step is next. Otherwise the step comes from the clock (in timed mode) or from
+//! [`suggested_action`].
 
 use std::time::Duration;
 
-use super::scheduler::Scheduler;
 use crate::engine::sim::{Action, Clock, CommandSubmissionMode, TimingSettings};
-use crate::engine::timeline::{NodeId, Plan, RunTree};
+use crate::engine::timeline::{NodeId, Plan, RunTree, next_timed_action, suggested_action};
 use crate::tui::app::input::InputError;
 
 /// A run and its next step. Every method that moves or extends the run picks the next step again.
 #[derive(Clone)]
 pub(super) struct Stepper {
     run: RunTree,
-    scheduler: Scheduler,
+    submission_mode: CommandSubmissionMode,
+    next_action: Option<Action>,
+    /// The virtual time of `next_action`, in timed mode. A time in the past means at once.
+    due: Option<Duration>,
     /// The settings of timed mode, which are remembered while it is off.
     timing: TimingSettings,
     /// Whether the user has just taken a step in place of the steps that were ahead.
@@ -21,8 +27,14 @@ pub(super) struct Stepper {
 impl Stepper {
     pub(super) fn new(run: RunTree, submission_mode: CommandSubmissionMode) -> Self {
         let timing = run.clock().map(Clock::settings).cloned().unwrap_or_default();
-        let scheduler = Scheduler::new(submission_mode);
-        let mut stepper = Self { run, scheduler, timing, has_started_branch: false };
+        let mut stepper = Self {
+            run,
+            submission_mode,
+            next_action: None,
+            due: None,
+            timing,
+            has_started_branch: false,
+        };
         stepper.settle();
         stepper
     }
@@ -32,7 +44,7 @@ impl Stepper {
     }
 
     pub(super) const fn next_action(&self) -> Option<&Action> {
-        self.scheduler.next_action()
+        self.next_action.as_ref()
     }
 
     pub(super) const fn has_started_branch(&self) -> bool {
@@ -41,7 +53,7 @@ impl Stepper {
 
     /// Returns the virtual time from the last step to the next, or `None` outside timed mode.
     pub(super) fn time_between_steps(&self) -> Option<Duration> {
-        Some(self.scheduler.due_time().saturating_sub(self.run.clock()?.now()))
+        Some(self.due.unwrap_or_default().saturating_sub(self.run.clock()?.now()))
     }
 
     /// Calls `movement` to go to another recorded state of the run.
@@ -63,7 +75,7 @@ impl Stepper {
         now: Option<Duration>,
     ) -> Result<(), InputError> {
         let is_scheduled = self.next_action() == Some(action);
-        let time = if is_scheduled { Some(self.scheduler.due_time()) } else { now };
+        let time = if is_scheduled { self.due } else { now };
         let old_end = self.last_step_ahead();
         self.record(action, time)?;
         self.has_started_branch = self.has_replaced(old_end);
@@ -128,7 +140,14 @@ impl Stepper {
     /// Makes the current state one at which undo and redo stop, and picks its next step.
     fn settle(&mut self) {
         self.run.split_undo_group();
-        self.scheduler.pick_next_step(&self.run);
+        let run = &self.run;
+        (self.due, self.next_action) = if let Some(node) = run.node_to_replay() {
+            (run.time_at_node(node), run.action_at_node(node).cloned())
+        } else if run.clock().is_some() {
+            next_timed_action(run).unzip()
+        } else {
+            (None, suggested_action(run, self.submission_mode))
+        };
     }
 
     /// Applies `action`. In timed mode, it happens at the virtual `time`, or at once if `time` is
