@@ -43,7 +43,7 @@ pub use page::{
     TimedSpec,
 };
 pub use predicate::format_predicate;
-pub use reach::{ReachError, example_reach_query, parse_reach, resembles_reach_query};
+pub use reach::{example_reach_query, parse_reach, resembles_reach_query};
 pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
 pub use scenario::{
     Autosave, Branch, Caption, RunPosition, SavedExperiment, SavedFrame, Scenario, TimedLine,

@@ -15,7 +15,7 @@ use super::action::{parse_command_name, reject_miscapitalized_command};
 use super::error::ActionError;
 use super::lexer::{CLOSING_BRACKETS, OPENING_BRACKETS, parse_node_id, split_into_words};
 use crate::engine::protocol::{AcceptorId, Ballot, Cluster, CommandName, LeaderId, Slot};
-use crate::engine::sim::{AskedVotes, LastVotes, MAX_ROUND, SetupError, State, World};
+use crate::engine::sim::{AskedVotes, LastVotes, MAX_ROUND, State, World};
 use crate::engine::wording::comma_separated;
 
 /// The ways to say that an acceptor has not voted.
@@ -28,24 +28,6 @@ const EXPECTED_ACCEPTOR: &str = "an acceptor named A0, A1 and so on";
 
 const HOW_TO_START_AFRESH: &str =
     "To ask about a fresh start, write the ballots as whole numbers, or open a new sandbox.";
-
-/// Why [`parse_reach`] rejected a question.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum ReachError {
-    /// The question has to be corrected.
-    #[error(transparent)]
-    Invalid(#[from] ActionError),
-    /// The question lists more acceptors than the cluster has.
-    #[error("{cause}")]
-    TooFewAcceptors {
-        /// Names an acceptor that doesn't exist.
-        cause: SetupError,
-        /// The number of acceptors that the question lists.
-        needed: usize,
-        /// The whole question, with its acceptors numbered from A0.
-        renumbered: String,
-    },
-}
 
 /// A ballot as the user wrote it.
 #[derive(Clone, Copy, Debug)]
@@ -65,11 +47,11 @@ enum TokenTree<'a> {
 ///
 /// # Errors
 ///
-/// Returns a [`ReachError`] if `text`:
+/// Returns an [`ActionError`] if `text`:
 /// - is malformed, mixes whole and dotted ballots, or lists an acceptor twice;
 /// - names a slot other than the first, or an acceptor that doesn't exist;
 /// - has dotted ballots and a likely typo, such as `a` for the command `A`.
-pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ReachError> {
+pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ActionError> {
     let world = &state.world;
     let first_slot = world.context().options.first_slot;
     let votes = parse_votes(text, first_slot).map_err(|error| with_usage_example(&error, world))?;
@@ -99,7 +81,7 @@ pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ReachError> 
     }
     let problem = "the question mixes two kinds of ballot. Write all of them as whole numbers to ask \
         about a fresh start, or all of them as round.leader to ask about this run";
-    Err(with_usage_example(&ActionError::new(problem), world).into())
+    Err(with_usage_example(&ActionError::new(problem), world))
 }
 
 /// Fails if a ballot or a command in `votes` looks like a typo, given the run that led to `state`.
@@ -341,7 +323,7 @@ fn parse_ballot(word: &str) -> Result<WrittenBallot, ActionError> {
 fn check_acceptors_exist(
     votes: &LastVotes<WrittenBallot>,
     world: &World,
-) -> Result<(), ReachError> {
+) -> Result<(), ActionError> {
     let Err(cause) = votes.keys().try_for_each(|&acceptor| world.check_exists(acceptor)) else {
         return Ok(());
     };
@@ -350,9 +332,11 @@ fn check_acceptors_exist(
         Some((ballot, name)) => format!("{acceptor} {ballot} {name}"),
         None => format!("{acceptor} none"),
     }));
-    let renumbered = format!("reach {corrected}");
-    if votes.len() > world.cluster().acceptors().count() {
-        return Err(ReachError::TooFewAcceptors { cause, needed: votes.len(), renumbered });
-    }
-    Err(ActionError::new(format!("{cause}. If you count from 1, ask: {renumbered}")).into())
+    let needed = votes.len();
+    let advice = if needed > world.cluster().acceptors().count() {
+        format!("Choose {needed} acceptors in the options, and ask")
+    } else {
+        "If you count from 1, ask".to_owned()
+    };
+    Err(ActionError::new(format!("{cause}. {advice}: reach {corrected}")))
 }

@@ -6,7 +6,7 @@ use super::reachability_search::goal_of_reach_question;
 use super::text_input::TextInput;
 use crate::engine::checker::ReachQuestion;
 use crate::engine::sim::{Action, ClientRequest, State};
-use crate::engine::syntax::{ActionError, ReachError, parse_actions_rejecting_typos, parse_reach};
+use crate::engine::syntax::{parse_actions_rejecting_typos, parse_reach};
 use crate::tui::app::input::targeted_commands::leader_on;
 use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 
@@ -182,7 +182,7 @@ impl CommandLine {
             "save" if argument.is_empty() => Err(InputError::ExpectedName),
             "save" | "w" if !line.contains(';') => Ok(save_as(argument)),
             "reach" => {
-                let votes = parse_reach(argument, &self.state).map_err(with_keys_to_press)?;
+                let votes = parse_reach(argument, &self.state)?;
                 let question = ReachQuestion::new(&votes, &self.state.world);
                 Ok(AppCommand::Search(goal_of_reach_question(question)))
             }
@@ -194,17 +194,6 @@ impl CommandLine {
             }
             _ => Ok(AppCommand::Apply(parse_actions_rejecting_typos(line, &self.state.world)?)),
         }
-    }
-}
-
-/// If the cluster is too small for a `reach` question, adds the keys that enlarge it.
-fn with_keys_to_press(error: ReachError) -> ActionError {
-    match error {
-        ReachError::Invalid(error) => error,
-        ReachError::TooFewAcceptors { cause, needed, renumbered } => ActionError::new(format!(
-            "{cause}. Press <kbd>Esc</kbd> and <kbd>o</kbd> to get {needed} acceptors, and ask: \
-             {renumbered}"
-        )),
     }
 }
 
