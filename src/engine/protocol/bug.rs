@@ -339,11 +339,11 @@ pub enum BugGroup {
 impl Bug {
     /// Returns a sentence about what can go wrong with this bug.
     pub const fn harm(self) -> &'static str {
+        // An acceptor that keeps all its votes still reports the one in the higher ballot.
+        if matches!(self, Self::AcceptNoRaise) {
+            return "With state reduction, two different commands can be decided for one slot.";
+        }
         match self.group() {
-            // An acceptor that keeps all its votes still reports the one in the higher ballot.
-            _ if matches!(self, Self::AcceptNoRaise) => {
-                "With state reduction, two different commands can be decided for one slot."
-            }
             BugGroup::Storage
             | BugGroup::Acceptors
             | BugGroup::Leaders

@@ -38,7 +38,7 @@ pub struct Replay {
     /// For each step of the original, the number of steps that precede it in the replay. This
     /// includes skipped steps and those ahead. The list ends where the replay stopped.
     pub length_before_each_step: Vec<u32>,
-    /// The processes that no longer exist, and whose past steps were therefore left out.
+    /// The processes that no longer exist, and whose steps were therefore left out.
     pub removed_processes: BTreeSet<ProcessId>,
     /// A quorum that a leader is still waiting for in the current state of `run`, in one of two
     /// cases:
@@ -77,8 +77,8 @@ struct MessageKey {
 }
 
 impl Replay {
-    /// Replays the current branch of `original`, starting from `setup`. The times, captions and
-    /// undo groups of its steps are not copied.
+    /// Replays the current branch of `original`, starting from `setup`. The times and captions of
+    /// its steps are not copied.
     ///
     /// # Errors
     ///

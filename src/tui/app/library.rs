@@ -250,7 +250,7 @@ impl ContentLibrary {
 
     /// Returns the newest sandbox run that has steps, or that the program has saved.
     pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
-        // That leaves out the placeholder for an unreadable file.
+        // The entry that `SaveData::unreadable_run` makes has neither steps nor a time of saving.
         self.saved_runs
             .iter()
             .find(|run| !run.is_experiment && (run.saved_at.is_some() || run.action_count > 0))

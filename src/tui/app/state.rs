@@ -365,7 +365,7 @@ impl App {
     }
 
     fn toggle_timed_mode(&mut self) -> UpdateResult {
-        // A rival can't be added to a run that is already timed.
+        // A page's lone leader gets its rival now, because none is added to a run that is timed.
         let follow_up = self.workspace.change_run_with_rival(autoplay::toggle_timed_mode)?;
         if self.is_timed() {
             self.panel.select_tab(PanelTab::Costs);
