@@ -11,7 +11,7 @@ use paxoscope::engine::timeline::run_from_scenario;
 
 /// Two leaders compete for slot 1. The bug makes a new leader ignore previously accepted pvalues.
 const SCENARIO: &str = r#"Scenario(
-    format: 2,
+    format: 1,
     cluster: (acceptors: 3, leaders: 2, replicas: 1),
     options: (bugs: [ignore_pvalues]),
     actions: ["propose L0 1 Put k1 red", "propose L1 1 Put k1 blue"],

@@ -8,7 +8,7 @@ use crate::common::binary::{paxoscope, with_stdin};
 use crate::sample_in_debug_build;
 
 /// L0 crashes while its p2a messages are in flight. One is duplicated and one is lost.
-const CRASH: &str = r#"(format: 2, cluster: (leaders: 1), actions: [
+const CRASH: &str = r#"(format: 1, cluster: (leaders: 1), actions: [
     "propose L0 1 put k v; elect L0; phase1 L0 A0 A1; crash L0",
     "duplicate L0>A1 p2a; deliver L0>A1 p2a; drop L0>A2 p2a; deliver L0>A1 p2a",
 ])"#;
@@ -49,7 +49,7 @@ fn arrow_leaves_its_sender_in_the_step_that_sent_it() {
 #[test]
 fn sequence_diagram_has_all_steps_unless_a_range_is_given() {
     let elections = "elect L0; deliver all; ".repeat(40);
-    let scenario = format!("(format: 2, actions: [\"{elections}elect L1\"])");
+    let scenario = format!("(format: 1, actions: [\"{elections}elect L1\"])");
     let numbers = |arguments: &[&str]| -> Vec<u32> {
         let text = sequence_text(&scenario, arguments);
         let first_words = text.lines().filter_map(|row| row.split_whitespace().next());
@@ -73,7 +73,7 @@ fn sequence_diagram_of_a_timed_run_shows_times() {
 }
 
 /// Five acceptors, with pvalues and messages of four ballots.
-const FOUR_BALLOTS: &str = r#"(format: 2, names: ["x", "y"], cluster: (acceptors: 5), actions: [
+const FOUR_BALLOTS: &str = r#"(format: 1, names: ["x", "y"], cluster: (acceptors: 5), actions: [
     "propose L0 1 put k x; elect L0 18.0; phase1 L0 A0 A3 A4; phase2 L0 A4",
     "propose L1 1 put k y; elect L1 19.1; phase1 L1 A0 A1 A2; phase2 L1 A2",
     "elect L0 20.0; phase1 L0 A0 A3 A4; phase2 L0 A0 A3",
@@ -97,7 +97,7 @@ fn votes_figure_does_not_say_whether_a_command_is_chosen() {
     for (voters, votes) in [("A0", 1), ("A0 A1", 2)] {
         let actions =
             format!("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 {voters}");
-        let scenario = format!("(format: 2, actions: [{actions:?}])");
+        let scenario = format!("(format: 1, actions: [{actions:?}])");
         let figure = export(&scenario, &["--view=votes", "--format=text"]);
         assert_eq!(figure.matches('✓').count(), votes, "{figure}");
         assert!(!figure.contains("chosen"), "{figure}");
@@ -121,7 +121,7 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
         ("servers: 3", "crash S1"),
     ] {
         let actions = format!("elect L0; deliver all; {proposals} deliver all; elect L1; {fault}");
-        let scenario = format!("(format: 2, cluster: ({cluster}), actions: [{actions:?}])");
+        let scenario = format!("(format: 1, cluster: ({cluster}), actions: [{actions:?}])");
         let text = export(&scenario, &["--format=text"]);
         let setup = Scenario::parse("", &scenario).unwrap();
         let mut run = run_from_scenario(&setup).unwrap();

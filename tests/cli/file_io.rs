@@ -104,7 +104,7 @@ fn exit_code_is_kept_when_stdout_closes_early() {
     };
     assert_eq!(code("\"$0\" handout slides"), "0");
     // The missing file comes after more output than a pipe can hold.
-    fs::write(dir.path().join("ok.ron"), "(format: 2, actions: [])").unwrap();
+    fs::write(dir.path().join("ok.ron"), "(format: 1, actions: [])").unwrap();
     let files = "ok.ron ".repeat(4000);
     assert_eq!(code(&format!("\"$0\" check {files} missing.ron")), "2");
 }
@@ -112,7 +112,7 @@ fn exit_code_is_kept_when_stdout_closes_early() {
 #[test]
 fn loading_a_scenario_stops_at_the_first_invalid_action() {
     let dir = populated_dir();
-    let run = "Scenario(format: 2, actions: [\"elect L0\", \"deliver L0>A0\", \"deliver L1>A0\", \"crash A2\"])";
+    let run = "Scenario(format: 1, actions: [\"elect L0\", \"deliver L0>A0\", \"deliver L1>A0\", \"crash A2\"])";
     fs::write(dir.path().join("run.ron"), run).unwrap();
     let result = run_plain(dir.path(), &["sandbox", "run.ron"], "\n");
     assert!(
@@ -136,7 +136,7 @@ fn loading_a_scenario_stops_at_the_first_invalid_action() {
 fn export_defaults_to_the_saved_step_or_else_the_last() {
     let dir = tempdir().unwrap();
     let export = |position: &str, flags: &[&str]| {
-        let run = format!(r#"Scenario(format: 2, actions: ["elect L0", "crash A2"], {position})"#);
+        let run = format!(r#"Scenario(format: 1, actions: ["elect L0", "crash A2"], {position})"#);
         fs::write(dir.path().join("run.ron"), run).unwrap();
         let args = [&["export", "run.ron", "--format=text"], flags].concat();
         let result = paxoscope(dir.path(), &args);
@@ -160,7 +160,7 @@ fn saved_run_is_listed_however_its_file_is_formatted() {
         let dir = tempdir().unwrap();
         let runs = dir.path().join(".data/paxoscope/runs");
         fs::create_dir_all(&runs).unwrap();
-        let text = format!("(format: 2, {fields}, actions: [\"elect L0\"], at: (run: 0, step: 1))");
+        let text = format!("(format: 1, {fields}, actions: [\"elect L0\"], at: (run: 0, step: 1))");
         fs::write(runs.join("run.ron"), text).unwrap();
         let output = with_stdin(dir.path(), &["--plain", "sandbox"], b"j\n");
         assert!(output.out.contains(listed_as), "{}", output.out);

@@ -16,7 +16,7 @@ fn run(dir: &TempDir, line: &str) -> ProcessOutput {
 
 fn file_of_each_kind() -> TempDir {
     let dir = tempdir().unwrap();
-    let scenario = r#"(format: 2, title: "My run", actions: ["elect L0; deliver all"])"#;
+    let scenario = r#"(format: 1, title: "My run", actions: ["elect L0; deliver all"])"#;
     fs::write(dir.path().join("run.ron"), scenario).unwrap();
     fs::write(dir.path().join("deck.ron"), LESSON).unwrap();
     assert_eq!(run(&dir, "export run.ron --format log -o run.log").out, "");
@@ -60,10 +60,16 @@ fn error_for_the_wrong_kind_of_file_names_the_right_subcommand() {
 }
 
 #[test]
-fn error_for_a_lesson_in_format_2_says_that_lessons_have_format_1() {
+fn lessons_and_runs_have_the_same_format_number() {
     let dir = tempdir().unwrap();
-    fs::write(dir.path().join("x.ron"), LESSON.replace('1', "2")).unwrap();
-    assert_refused(&dir, "check x.ron", "lessons have format 1");
+    for (text, reason) in [
+        (LESSON.replace('1', "9"), "reads only `format: 1`"),
+        ("Scenario(format: 9)".to_owned(), "reads only `format: 1`"),
+        (LESSON.replace("Lesson(", "("), "unknown field `id`"),
+    ] {
+        fs::write(dir.path().join("x.ron"), text).unwrap();
+        assert_refused(&dir, "check x.ron", reason);
+    }
 }
 
 #[test]
@@ -81,7 +87,7 @@ fn small_file_that_would_take_very_long_is_refused_with_its_limit() {
     let wrong = choice.repeat(9);
     let question = format!(r#"kind: Question(ask: "a", right: {choice} wrong: [{wrong}])"#);
     let with_page = |fields| LESSON.replace(r#"say: "One.""#, fields);
-    let huge = r#"(format: 2, timetable: ["at 0s with delay=1 service=0 disk=0", "at 3600s"],
+    let huge = r#"(format: 1, timetable: ["at 0s with delay=1 service=0 disk=0", "at 3600s"],
         cluster: (acceptors: 99, leaders: 99, replicas: 99, clients: 99))"#;
     for (text, limit) in [
         (with_page(&question), "at most 8 wrong answers"),

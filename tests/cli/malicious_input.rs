@@ -189,16 +189,16 @@ fn malicious_user_lessons_are_reported_and_do_not_hide_the_others() {
 fn malicious_scenario_produces_one_short_error() {
     let dir = tempfile::tempdir().unwrap();
     let scenario =
-        |action: &str| format!("Scenario(format: 2, title: \"T\", actions: [\"{action}\"])");
+        |action: &str| format!("Scenario(format: 1, title: \"T\", actions: [\"{action}\"])");
     for (name, text) in [
         ("an escape", scenario("\u{1b}[2J")),
         ("an escaped escape", scenario("\\u{1b}]0;evil\\u{7}")),
         ("an escape in a request", scenario("submit C0 put \\u{1b}[2J v")),
-        ("deep", format!("Scenario(format: 2, actions: {}", "[".repeat(100_000))),
+        ("deep", format!("Scenario(format: 1, actions: {}", "[".repeat(100_000))),
         (
             "huge",
             scenario("elect L0")
-                .replace("format: 2", "format: 2, options: (window: 99999999999999999999)"),
+                .replace("format: 1", "format: 1, options: (window: 99999999999999999999)"),
         ),
         ("a megabyte of text", scenario(&"elect ".repeat(200_000))),
         ("noise", "\u{0}\u{1}\u{2}".repeat(1000)),
@@ -220,7 +220,7 @@ fn oversized_run_is_exported_up_to_the_limit() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("large.ron");
     let actions = "\n\"resend C0\",".repeat(25_001);
-    fs::write(&file, format!("(format: 2, actions: [{actions}])")).unwrap();
+    fs::write(&file, format!("(format: 1, actions: [{actions}])")).unwrap();
     let result = paxoscope(dir.path(), &["export".as_ref(), file.as_os_str()], b"");
     assert_eq!(result.code, Some(2), "{}", result.err);
     assert!(!result.out.is_empty(), "what fits is shown");

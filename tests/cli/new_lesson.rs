@@ -118,7 +118,7 @@ fn prediction_is_followed_by_the_lecturers_own_answer() {
 #[test]
 fn pages_are_titled_with_their_questions_and_can_all_become_walkthroughs() {
     let dir = tempdir().unwrap();
-    let run = r#"Scenario(format: 2, actions: ["elect L0", "crash A0", "crash A1"], captions: [
+    let run = r#"Scenario(format: 1, actions: ["elect L0", "crash A0", "crash A1"], captions: [
         (step: 0, text: "Who leads?"),
         (step: 2, text: "A0 is down. Can L0 win? Think."),
         (step: 3, text: "Now it can't."),
@@ -136,7 +136,7 @@ fn pages_are_titled_with_their_questions_and_can_all_become_walkthroughs() {
 
 #[test]
 fn lesson_about_garbage_collection_shows_the_gc_slot() {
-    let run = r#"Scenario(format: 2, options: (garbage_collection: true),
+    let run = r#"Scenario(format: 1, options: (garbage_collection: true),
         actions: ["elect L0; Put a 1; deliver all"])"#;
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), run));
     Tui::lesson(&lesson).press("end").shows("gc_slot");
@@ -235,7 +235,7 @@ fn default_simulation_makes_a_short_lesson() {
 
 #[test]
 fn caption_late_in_a_timed_run_gets_its_page() {
-    let run = r#"Scenario(format: 2, cluster: (clients: 2), timetable: ["at 13s"],
+    let run = r#"Scenario(format: 1, cluster: (clients: 2), timetable: ["at 13s"],
         captions: [(step: 560, text: "Much later.")])"#;
     let mut lesson = Tui::lesson(&parse(&make_lesson(tempdir().unwrap().path(), run)));
     assert_eq!(lesson.shows("Much later.").step_number(), 560);

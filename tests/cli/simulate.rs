@@ -14,7 +14,7 @@ fn arguments(flags: &str) -> Vec<&str> {
 /// Runs `simulate` with `flags` on a file with the timetable `lines`, which start at its line 2.
 fn simulate_file(directory: &Path, lines: &[&str], flags: &str) -> ProcessOutput {
     let lines: Vec<String> = lines.iter().map(|line| format!("{line:?}")).collect();
-    let text = format!("Scenario(format: 2, timetable: [\n{}])", lines.join(",\n"));
+    let text = format!("Scenario(format: 1, timetable: [\n{}])", lines.join(",\n"));
     std::fs::write(directory.join("timetable.ron"), text).unwrap();
     paxoscope(directory, &arguments(&format!("timetable.ron {flags}")))
 }
@@ -68,7 +68,7 @@ fn timetable_error_has_the_line_number_and_an_example() {
 #[test]
 fn check_warns_when_timed_actions_skip_what_was_due() {
     let directory = tempfile::tempdir().unwrap();
-    let text = r#"Scenario(format: 2, actions: ["at 0ms: elect L0", "at 3s: crash L0"])"#;
+    let text = r#"Scenario(format: 1, actions: ["at 0ms: elect L0", "at 3s: crash L0"])"#;
     std::fs::write(directory.path().join("run.ron"), text).unwrap();
     let checked = paxoscope(directory.path(), &["check", "run.ron"]);
     assert!(checked.err.contains("action 2 skips steps"), "{checked:?}");
@@ -130,7 +130,7 @@ fn unsafe_quorums_are_run_with_a_warning() {
     let directory = tempfile::tempdir().unwrap();
     for (phase1, is_safe) in [(2, false), (3, true)] {
         let options = format!("phase1_quorum: {phase1}, phase2_quorum: 1");
-        let text = format!(r#"(format: 2, options: ({options}), timetable: ["at 2s"])"#);
+        let text = format!(r#"(format: 1, options: ({options}), timetable: ["at 2s"])"#);
         std::fs::write(directory.path().join("run.ron"), text).unwrap();
         for (command, result) in [("simulate", "Invariants"), ("check", "ok")] {
             let output = paxoscope(directory.path(), &[command, "run.ron"]);

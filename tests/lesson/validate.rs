@@ -169,7 +169,7 @@ fn errors_state_the_expected_input() {
         (NOTES, "hides: [votes],", "unknown name `votes`"),
         ("id: \"my-lesson\"", "id: \"My lesson\"", "invalid id"),
         ("expect:", "expct:", "did you mean `expect`?"),
-        ("format: 1", "format: 3", "expected format 1"),
+        ("format: 1", "format: 3", "reads only `format: 1`"),
         ("acceptors: 3", "acceptors: 0", "a cluster needs at least one acceptor"),
         ("first_slot: 1", "first_slot: 4000000000", "first_slot must be at most 1000000000"),
         ("\"A leader runs for office\"", "\"A \\u{1b}[2Jleader\"", "control character"),

@@ -342,7 +342,7 @@ fn visiting_a_sandbox_saves_nothing() {
 fn run_from_a_file_survives_a_reload() {
     let browser = Browser::default();
     let mut tab = browser.open("");
-    let text = r#"(format: 2, actions: ["elect L0", "crash A0"], at: (run: 0, step: 2))"#;
+    let text = r#"(format: 1, actions: ["elect L0", "crash A0"], at: (run: 0, step: 2))"#;
     tab.send(Event::OpenFile { name: "run.ron".to_owned(), text: text.to_owned() });
     assert_eq!(tab.reload().reload().step_number(), 2);
     assert_eq!(browser.storage.borrow().len(), 1);

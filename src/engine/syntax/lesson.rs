@@ -10,8 +10,7 @@ use serde::Deserialize;
 use super::error::{FileError, did_you_mean};
 use super::page::{LessonText, Page, PageStart, QuestionSpec};
 use super::ron_file::{
-    FieldError, FieldPath, FormatVersion, PathSegment, deserialize_lesson_version, parse_ron,
-    root_struct_name,
+    FieldError, FieldPath, FormatVersion, PathSegment, parse_ron, root_struct_name,
 };
 use super::scenario::check_cluster_setup;
 use crate::engine::narration::{ViewItem, ViewOptions};
@@ -36,8 +35,7 @@ const MAX_QUOTED_TITLE_WIDTH: usize = 60;
 #[serde(deny_unknown_fields)]
 pub struct Lesson {
     /// The version of the file format.
-    #[serde(deserialize_with = "deserialize_lesson_version")]
-    pub format: FormatVersion<1>,
+    pub format: FormatVersion,
     /// The name of the file, for error messages.
     #[serde(skip)]
     pub file: String,

@@ -5,8 +5,7 @@ use std::fmt;
 use ron::error::{Error, Span, SpannedError};
 use ron::extensions::Extensions;
 use serde::de::{
-    DeserializeOwned, DeserializeSeed, Error as _, IgnoredAny, IntoDeserializer, MapAccess,
-    SeqAccess, Visitor,
+    DeserializeOwned, DeserializeSeed, Error as _, IgnoredAny, MapAccess, SeqAccess, Visitor,
 };
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -100,50 +99,29 @@ fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
-/// The scenario format in which crashes and partitions delayed messages instead of losing them.
-/// Only scenarios have moved past version 1, so a file rejected for this version is a scenario.
-const OLD_SCENARIO_FORMAT: u32 = 1;
-
-/// The `format` field of a file. It serializes as the number `SUPPORTED`, and reading any other
-/// number fails.
+/// The `format` field of a file. It serializes as the number 1, and reading any other number fails.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct FormatVersion<const SUPPORTED: u32>;
+pub struct FormatVersion;
 
-impl<const SUPPORTED: u32> Serialize for FormatVersion<SUPPORTED> {
+impl FormatVersion {
+    const NUMBER: u32 = 1;
+}
+
+impl Serialize for FormatVersion {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_u32(SUPPORTED)
+        serializer.serialize_u32(Self::NUMBER)
     }
 }
 
-impl<'de, const SUPPORTED: u32> Deserialize<'de> for FormatVersion<SUPPORTED> {
+impl<'de> Deserialize<'de> for FormatVersion {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let found = u32::deserialize(deserializer)?;
-        if found == SUPPORTED {
-            return Ok(Self);
+        match u32::deserialize(deserializer)? {
+            Self::NUMBER => Ok(Self),
+            found => Err(D::Error::custom(format!(
+                "unsupported format {found}: this version of Paxoscope reads only `format: {}`",
+                Self::NUMBER
+            ))),
         }
-        let mut message = format!("unsupported format {found}: expected format {SUPPORTED}");
-        if found > SUPPORTED {
-            message.push_str("; upgrade Paxoscope to read this file");
-        } else if found == OLD_SCENARIO_FORMAT {
-            message.push_str(
-                ". This run is from before crashes and partitions lost messages, so it may not \
-                 replay. To try it anyway, change the number in the file",
-            );
-        }
-        Err(D::Error::custom(message))
-    }
-}
-
-/// Reads the `format` of a lesson, with advice for an author who copied `format: 2` from a
-/// scenario.
-pub(super) fn deserialize_lesson_version<'de, D: Deserializer<'de>>(
-    input: D,
-) -> Result<FormatVersion<1>, D::Error> {
-    match u32::deserialize(input)? {
-        2 => Err(D::Error::custom(
-            "lessons have format 1, and only scenarios have format 2; write `format: 1`",
-        )),
-        other => FormatVersion::deserialize(other.into_deserializer()),
     }
 }
 

@@ -28,9 +28,8 @@ use crate::engine::sim::{ClientRequest, Setup, TimingSetting, World};
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
-    /// The version of the file format. Version 1 is rejected: it dates from before crashes and
-    /// partitions dropped messages, so its runs may not replay.
-    pub format: FormatVersion<2>,
+    /// The version of the file format.
+    pub format: FormatVersion,
     /// A one-line title.
     #[serde(default, skip_serializing_if = "is_default")]
     pub title: String,
@@ -83,10 +82,8 @@ pub struct Scenario {
 }
 
 /// What an automatic save adds: a summary for the list of saved runs, and state to resume from.
-///
-/// Only the program writes this, so a field that it no longer has is ignored.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 pub struct Autosave {
     /// The time of the save, in seconds since the Unix epoch.
     pub time: u64,
@@ -96,7 +93,7 @@ pub struct Autosave {
     pub steps: usize,
     /// Whether [`Scenario::names`] skips a name. For example, replaying a run in a smaller cluster
     /// may drop command B, which leaves A and C. A new run from this one discards the names.
-    #[serde(rename = "skips_names", skip_serializing_if = "is_default")]
+    #[serde(skip_serializing_if = "is_default")]
     pub has_gap_in_command_names: bool,
     /// Where the run was forked from, or `None` if it began in the sandbox, the mode for free play.
     #[serde(skip_serializing_if = "is_default")]
@@ -133,11 +130,10 @@ pub struct SavedFrame {
     /// The number of the step that the frame shows.
     pub step: u32,
     /// The step of the saved run at which the page begins. It is saved because a replay in another
-    /// cluster can renumber the steps. With `None`, the number is taken from the lesson.
-    #[serde(rename = "first_step", default)]
-    pub first_step_of_page: Option<u32>,
+    /// cluster can renumber the steps.
+    pub first_step_of_page: u32,
     /// Whether the experiment is now drawn like the sandbox, and no longer like the lesson's page.
-    #[serde(rename = "has_left_picture", default, skip_serializing_if = "is_default")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub uses_sandbox_layout: bool,
 }
 
@@ -151,9 +147,6 @@ pub struct Branch {
     /// The last step shared with the parent, counted from the start of the main run.
     #[serde(rename = "after")]
     pub fork_step: u32,
-    /// Ignored. Earlier versions wrote a name for the branch.
-    #[serde(default, skip_serializing)]
-    pub title: String,
     /// The actions after the fork.
     pub actions: Vec<Arc<str>>,
 }

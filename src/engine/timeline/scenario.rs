@@ -106,7 +106,6 @@ pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
         parent_run: branch.parent,
         fork_step: branch.fork_step,
         actions: branch_action_lines(run, branch),
-        ..Branch::default()
     });
     let settings = run.clock().into_iter().flat_map(|clock| clock.settings().all());
     let workload =

@@ -411,7 +411,7 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
 fn file_that_loads_only_in_part_says_so_on_the_full_screen() {
     let data = tempdir().unwrap();
     let file = data.path().join("bad.ron");
-    fs::write(&file, r#"(format: 2, actions: ["elect L0", "crash A9"])"#).unwrap();
+    fs::write(&file, r#"(format: 1, actions: ["elect L0", "crash A9"])"#).unwrap();
     let terminal = Terminal::start(data.path(), &["sandbox", file.to_str().unwrap()]);
     terminal.wait_for("Acceptor A0");
     terminal.wait_for("A9");

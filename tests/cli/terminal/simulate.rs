@@ -9,7 +9,7 @@ use tempfile::tempdir;
 use crate::common::pty::{PROGRAM, Terminal};
 
 /// A scenario so large that even its first virtual millisecond takes long to simulate.
-const HUGE: &str = r#"(format: 2, timetable: ["at 0s with delay=1 service=0 disk=0", "at 3600s"],
+const HUGE: &str = r#"(format: 1, timetable: ["at 0s with delay=1 service=0 disk=0", "at 3600s"],
     cluster: (acceptors: 99, leaders: 99, replicas: 99, clients: 99))"#;
 
 #[test]

@@ -29,7 +29,7 @@ const MAX_STEPS: usize = if cfg!(debug_assertions) { 3_000 } else { 100_000 };
 
 /// Returns the state after `actions`, in a scenario with the RON `fields`.
 pub(super) fn state_after(fields: &str, actions: &str) -> State {
-    let scenario = Scenario::parse("test", &format!("(format: 2, {fields})")).unwrap();
+    let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
     let mut state = State::new(&scenario.setup().unwrap()).unwrap();
     for line in actions.split_terminator(';') {
         for action in parse_actions(line, &state.world).unwrap() {

@@ -10,7 +10,7 @@ use super::stateright_model::{count_quiescent_states, parse_budget, stateright_s
 use crate::common::playback::Playback;
 
 /// Two leaders compete for one slot, with three acceptors and two replicas: 1,345,494 states.
-const LARGE: &str = r#"(format: 2, options: (start: run, local: stepped), cluster: (clients: 0),
+const LARGE: &str = r#"(format: 1, options: (start: run, local: stepped), cluster: (clients: 0),
     actions: ["propose L0 1 put k A", "propose L1 1 put k B"])"#;
 
 fn predicate_goal(predicate: &str) -> Goal {
@@ -58,55 +58,55 @@ fn shortest_schedule_length(text: &str, budget: &str, goal: &Goal) -> Option<usi
 /// the Stateright model doesn't, so their state counts would differ.
 const SMALL: &[(&str, &str)] = &[
     (
-        r#"(format: 2, cluster: (acceptors: 1, leaders: 1, replicas: 1),
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 1),
             workload: ["C0 put k v"])"#,
         "submit,elect=2",
     ),
     (
-        r#"(format: 2, cluster: (acceptors: 2, leaders: 1, replicas: 1),
+        r#"(format: 1, cluster: (acceptors: 2, leaders: 1, replicas: 1),
             actions: ["propose L0 1 put k v"])"#,
         "elect=2,drop=2",
     ),
     (
-        r#"(format: 2, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0),
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0),
             options: (start: run),
             actions: ["propose L0 1 put k v"])"#,
         "restart",
     ),
     (
-        r#"(format: 2, cluster: (acceptors: 1, leaders: 1, replicas: 2),
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 2),
             options: (window: 1),
             workload: ["C0 put k v"])"#,
         "submit,elect",
     ),
     (
-        r#"(format: 2, cluster: (acceptors: 1, leaders: 2, replicas: 1),
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1),
             actions: ["propose L0 1 put k v"])"#,
         "elect=1,timeout=1,resend=1",
     ),
     (
-        r"(format: 2, cluster: (acceptors: 2, leaders: 1, replicas: 1),
+        r"(format: 1, cluster: (acceptors: 2, leaders: 1, replicas: 1),
             options: (stable: []))",
         "crash=*,restart=*,elect=1",
     ),
     (
-        r#"(format: 2, cluster: (acceptors: 3, leaders: 1, replicas: 1),
+        r#"(format: 1, cluster: (acceptors: 3, leaders: 1, replicas: 1),
             actions: ["propose L0 1 noop"])"#,
         "elect",
     ),
     (
-        r#"(format: 2, cluster: (servers: 1),
+        r#"(format: 1, cluster: (servers: 1),
             options: (start: run),
             workload: ["C0 put k v"])"#,
         "submit,elect",
     ),
     (
-        r#"(format: 2, cluster: (servers: 2, clients: 0),
+        r#"(format: 1, cluster: (servers: 2, clients: 0),
             actions: ["propose L0 1 put k v"])"#,
         "elect=1,resend",
     ),
     (
-        r#"(format: 2, cluster: (servers: 2, clients: 0),
+        r#"(format: 1, cluster: (servers: 2, clients: 0),
             options: (local: stepped),
             actions: ["propose L0 1 noop"])"#,
         "elect,duplicate",
@@ -116,25 +116,25 @@ const SMALL: &[(&str, &str)] = &[
 /// Scenarios and budgets that need a release build.
 const MEDIUM: &[(&str, &str)] = &[
     (
-        r#"(format: 2, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0),
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0),
             options: (start: run, local: stepped),
             actions: ["propose L0 1 put k v"])"#,
         "duplicate,crash",
     ),
     (
-        r#"(format: 2, cluster: (acceptors: 1, leaders: 2, replicas: 1),
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1),
             options: (start: run, local: stepped),
             actions: ["propose L0 1 put k v", "propose L1 1 put k w"])"#,
         "duplicate,crash",
     ),
     (
-        r#"(format: 2, cluster: (acceptors: 2, leaders: 2, replicas: 1, clients: 0),
+        r#"(format: 1, cluster: (acceptors: 2, leaders: 2, replicas: 1, clients: 0),
             options: (start: run),
             actions: ["propose L0 1 put k v"])"#,
         "restart",
     ),
     (
-        r#"(format: 2, cluster: (acceptors: 1, leaders: 1, replicas: 2),
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 2),
             options: (window: 1),
             workload: ["C0 put k v", "C0 get k"])"#,
         "submit,elect",
@@ -182,7 +182,7 @@ fn state_count_matches_stateright_on_a_million_states() {
 fn flexible_quorums_are_safe_only_if_they_intersect() {
     let check = |phase1_quorum: u32| {
         let text = format!(
-            "(format: 2, cluster: (acceptors: 2, replicas: 1),
+            "(format: 1, cluster: (acceptors: 2, replicas: 1),
               options: (phase1_quorum: {phase1_quorum}, phase2_quorum: 1),
               actions: [\"propose L0 1 put k A\", \"propose L1 1 put k B\"])"
         );
@@ -196,7 +196,7 @@ fn flexible_quorums_are_safe_only_if_they_intersect() {
 
 #[test]
 fn old_votes_count_when_a_ballot_is_reused() {
-    let text = "(format: 2, cluster: (acceptors: 1, leaders: 1, replicas: 1, clients: 0),
+    let text = "(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 1, clients: 0),
         options: (bugs: [reuse_ballot]),
         actions: [\"propose L0 1 put k A\",
             \"elect L0\", \"deliver L0>A0 p1a(0.0)\", \"deliver A0>L0 p1b(0.0, [])\",
@@ -210,7 +210,7 @@ fn old_votes_count_when_a_ballot_is_reused() {
 
 #[test]
 fn blocked_message_kinds_are_never_delivered() {
-    let text = "(format: 2, cluster: (acceptors: 1, leaders: 1), options: (start: run))";
+    let text = "(format: 1, cluster: (acceptors: 1, leaders: 1), options: (start: run))";
     let start = final_state(text);
     let length_without = |kind: &str| {
         let search =
@@ -241,7 +241,7 @@ fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided_with_two_leaders() {
 fn stepped_scenario(options: &str, leaders: usize) -> String {
     let proposals = ["\"propose L0 1 put k A\"", "\"propose L1 1 put k B\""][..leaders].join(", ");
     format!(
-        "(format: 2, options: (start: run, local: stepped, {options}), actions: [{proposals}],
+        "(format: 1, options: (start: run, local: stepped, {options}), actions: [{proposals}],
           cluster: (acceptors: 3, leaders: {leaders}, replicas: 1, clients: 0))"
     )
 }
@@ -249,7 +249,7 @@ fn stepped_scenario(options: &str, leaders: usize) -> String {
 #[test]
 fn advance_returns_partway_through_expanding_a_state() {
     let start =
-        final_state("(format: 2, cluster: (acceptors: 40, leaders: 40), options: (start: run))");
+        final_state("(format: 1, cluster: (acceptors: 40, leaders: 40), options: (start: run))");
     let mut search = BreadthFirstSearch::new(
         &start,
         unbounded_query(Goal::AgreementViolated, "drop,duplicate,crash,elect"),
@@ -273,7 +273,7 @@ fn search_gives_up_at_its_state_limit() {
 #[test]
 fn pmax_lowest_needs_a_third_election_to_violate_agreement() {
     let start = final_state(
-        r#"(format: 2, cluster: (replicas: 1), options: (bugs: [pmax_lowest]),
+        r#"(format: 1, cluster: (replicas: 1), options: (bugs: [pmax_lowest]),
         actions: [
             "propose L0 1 put k A", "propose L1 1 put k B",
             "elect L0", "deliver L0>A0 p1a", "deliver L0>A1 p1a",

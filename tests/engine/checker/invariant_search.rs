@@ -97,7 +97,7 @@ fn explore(start: State, allowance: &str) -> Result<usize, Vec<Violation>> {
 }
 
 fn assert_only_the_bug_violates_invariants(case: &Case) {
-    let scenario = Scenario::parse("test", &format!("(format: 2, {})", case.scenario));
+    let scenario = Scenario::parse("test", &format!("(format: 1, {})", case.scenario));
     let mut run = run_from_scenario(&scenario.unwrap()).unwrap();
     run.jump_to_end();
     let mut start = run.state().clone();

@@ -45,7 +45,7 @@ fn random_action(
 
 #[test]
 fn performed_command_is_never_chosen_for_another_slot() {
-    let text = r#"(format: 2, cluster: (acceptors: 1), options: (duplicate_request: answer),
+    let text = r#"(format: 1, cluster: (acceptors: 1), options: (duplicate_request: answer),
         workload: ["C0 put k A", "C0 put k B"])"#;
     let setup = Scenario::parse("performed", text).unwrap().setup().unwrap();
     let faults = parse_allowance(&format!("{UNLIMITED_FAULTS},submit,elect=*"));

@@ -57,7 +57,7 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
         format!("acceptors: {acceptors}, leaders: {leaders}, replicas: {replicas}")
     };
     let text = format!(
-        "(format: 2, cluster: ({cluster}, clients: {clients}),
+        "(format: 1, cluster: ({cluster}, clients: {clients}),
           actions: [{proposals}], workload: [{workload}])"
     );
     let mut scenario = Scenario::parse("random", &text).unwrap();

@@ -39,7 +39,7 @@ struct Run {
 impl Run {
     /// Starts the scenario with these RON `fields` and plays `script`.
     fn new(fields: &str, script: &str) -> Self {
-        let scenario = Scenario::parse("test", &format!("(format: 2, {fields})")).unwrap();
+        let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
         let state = State::new(&scenario.setup().unwrap()).unwrap();
         let mut run = Self { state };
         run.play(&scenario.actions.join("; "));

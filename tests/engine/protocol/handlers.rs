@@ -39,7 +39,7 @@ fn parse_case(block: &str) -> Case {
     let values =
         |key: &str| block.lines().filter_map(|line| line.strip_prefix(key)).collect::<Vec<_>>();
     let (name, fields) = (values("case: ").concat(), values("scenario: ").concat());
-    let file = Scenario::parse(&name, &format!("(format: 2, {fields})"))
+    let file = Scenario::parse(&name, &format!("(format: 1, {fields})"))
         .unwrap_or_else(|error| panic!("{error}"));
     let actions =
         values("given: ").into_iter().chain(values("when: ")).map(|text| text.into()).collect();

@@ -61,7 +61,7 @@ fn settle(tree: &mut RunTree) {
 }
 
 fn tree_of(fields: &str) -> RunTree {
-    let scenario = Scenario::parse("test", &format!("(format: 2, {fields})")).unwrap();
+    let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
     run_from_scenario(&scenario).unwrap()
 }
 
@@ -251,7 +251,7 @@ fn invalid_reconfigurations_are_rejected_with_a_reason() {
         ("cluster: (standby: 255)", "too many"),
         (r#"workload: ["C0 reconfigure A3"]"#, "there is no A3"),
     ] {
-        let error = Scenario::parse("test", &format!("(format: 2, {fields})")).unwrap_err();
+        let error = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap_err();
         assert!(error.to_string().contains(reason), "{fields}: {error}");
     }
 }

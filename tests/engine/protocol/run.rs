@@ -28,7 +28,7 @@ pub(super) struct Run {
 impl Run {
     /// Starts a run from the fields of a scenario file, such as `cluster: (servers: 3)`.
     pub(super) fn new(fields: &str) -> Self {
-        let scenario = Scenario::parse("test", &format!("(format: 2, {fields})"));
+        let scenario = Scenario::parse("test", &format!("(format: 1, {fields})"));
         Self::from_scenario(&scenario.unwrap_or_else(|error| panic!("{error}")))
     }
 

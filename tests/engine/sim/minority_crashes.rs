@@ -17,7 +17,7 @@ const fn seconds(count: u64) -> Duration {
 }
 
 fn play(fields: &str) -> Simulation {
-    let mut scenario = Scenario::parse("run.ron", &format!("(format: 2, {fields})")).unwrap();
+    let mut scenario = Scenario::parse("run.ron", &format!("(format: 1, {fields})")).unwrap();
     let lines = std::mem::take(&mut scenario.timetable);
     let mut run = run_from_scenario(&scenario).unwrap();
     run.jump_to_end();

@@ -21,7 +21,7 @@ use super::minority_crashes::{random_reconfiguration, varied_setup};
 
 /// Plays `script`, follows the default schedule until it stops, and returns the explanation.
 fn stall_reason(fields: &str, script: &str) -> String {
-    let scenario = Scenario::parse("run.ron", &format!("(format: 2, {fields})")).unwrap();
+    let scenario = Scenario::parse("run.ron", &format!("(format: 1, {fields})")).unwrap();
     let mut run = RunTree::new(scenario.setup().unwrap()).unwrap();
     run.apply_line(script).unwrap();
     follow_schedule(&mut run, CommandSubmissionMode::Manual, |_| false);

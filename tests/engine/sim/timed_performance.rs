@@ -14,7 +14,7 @@ const DUELING_CLUSTER: &str = "leaders: 3, clients: 2";
 
 fn scenario(cluster: &str, window: u32, lines: &[&str]) -> Scenario {
     let text = format!(
-        "(format: 2, cluster: ({cluster}), options: (duplicate_request: answer, window: {window}), \
+        "(format: 1, cluster: ({cluster}), options: (duplicate_request: answer, window: {window}), \
          timetable: {lines:?})"
     );
     Scenario::parse("timetable.ron", &text).unwrap()

@@ -122,7 +122,7 @@ fn invalid_actions_report_their_cause() {
 #[test]
 fn ambiguous_p2bs_are_distinguished_by_command() {
     let world = world_after(
-        r#"(format: 2, options: (stable: ["acceptor.ballot_num", "acceptor.accepted"]), actions: [
+        r#"(format: 1, options: (stable: ["acceptor.ballot_num", "acceptor.accepted"]), actions: [
             "submit C0 put k1 v1", "submit C0 put k2 v2",
             "deliver C0>R0 request(A)", "deliver C0>R1 request(B)",
             "elect L0", "deliver L0>A0", "deliver L0>A1", "duplicate A0>L0", "duplicate A1>L0",

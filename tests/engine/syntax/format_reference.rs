@@ -59,9 +59,9 @@ fn example_timetable_runs() {
 
 #[test]
 fn every_kind_of_action_has_an_example_that_parses() {
-    let scouting = world_after(r#"(format: 2, actions: ["Put k1 v1", "elect L0"])"#);
+    let scouting = world_after(r#"(format: 1, actions: ["Put k1 v1", "elect L0"])"#);
     let active =
-        world_after(r#"(format: 2, actions: ["propose L0 1 Noop; elect L0; phase1 L0 A0 A1"])"#);
+        world_after(r#"(format: 1, actions: ["propose L0 1 Noop; elect L0; phase1 L0 A0 A1"])"#);
     let examples = examples(&reference());
     for verb in ActionKind::all_names().chain(["phase1", "phase2"]) {
         let uses_verb = |example: &&String| example.split(' ').next() == Some(verb);

@@ -33,7 +33,7 @@ fn apply(world: &mut World, script: &str) {
 /// promised L1's ballot, and A1 has rejected L0's `p2a`.
 fn busy_world() -> World {
     world_after(
-        r#"(format: 2, actions: ["propose L0 1 put k1 v1",
+        r#"(format: 1, actions: ["propose L0 1 put k1 v1",
             "elect L0", "deliver L0>A0", "deliver L0>A1", "deliver A0>L0", "deliver A1>L0",
             "elect L1", "deliver L0>A0 p2a", "deliver L1>A0 p1a",
             "deliver L1>A1 p1a", "deliver L0>A1 p2a", "submit C0 put k2 v2", "deliver C0>R0",

@@ -23,25 +23,24 @@ fn invalid_scenarios_report_a_source_excerpt() {
     let texts = [
         "",
         "Scenario",
-        "Scenaro(format: 2)",
+        "Scenaro(format: 1)",
         "(format: 3)",
-        "(format: 1)",
         "(title: \"x\")",
-        "(format: 2, format: 2)",
-        "(format: 2\n title: \"x\")",
+        "(format: 1, format: 1)",
+        "(format: 1\n title: \"x\")",
         "(format 1)",
-        "(format: 2,\n\tactons: [])",
-        "(format: 2, actions: \"elect L0\")",
-        "(format: 2, actions: [\"elect L0\" \"elect L1\"])",
-        "(format: 2, actions: [\"elect L0\",",
-        "(format: 2, actions: [\"elect L0])",
-        "(format: 2, cluster: 3)",
-        "(format: 2, cluster: (acceptors: 300))",
-        "(format: 2, options: (p2a: at_lest))",
-        "(format: 2, workload: [\"C0 pt k v\"])",
-        "(format: 2, title: \"\u{202e}\")",
-        "(format: 2) /* unclosed",
-        "(format: 2))",
+        "(format: 1,\n\tactons: [])",
+        "(format: 1, actions: \"elect L0\")",
+        "(format: 1, actions: [\"elect L0\" \"elect L1\"])",
+        "(format: 1, actions: [\"elect L0\",",
+        "(format: 1, actions: [\"elect L0])",
+        "(format: 1, cluster: 3)",
+        "(format: 1, cluster: (acceptors: 300))",
+        "(format: 1, options: (p2a: at_lest))",
+        "(format: 1, workload: [\"C0 pt k v\"])",
+        "(format: 1, title: \"\u{202e}\")",
+        "(format: 1) /* unclosed",
+        "(format: 1))",
     ];
     let describe = |text| {
         let error = Scenario::parse("test.ron", text).unwrap_err();
@@ -77,7 +76,7 @@ fn invalid_lesson_pages_report_a_source_excerpt() {
 
 #[test]
 fn truncated_files_are_rejected_without_panicking() {
-    let text = r#"Scenario(format: 2, title: "é", /* é */ cluster: (acceptors: Some(3)),
+    let text = r#"Scenario(format: 1, title: "é", /* é */ cluster: (acceptors: Some(3)),
         options: (bugs: [amnesia]), actions: ["elect L0"], at: (run: 0, step: 1))"#;
     assert!(Scenario::parse("test.ron", text).is_ok());
     for (length, _) in text.char_indices() {

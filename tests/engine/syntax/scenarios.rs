@@ -5,9 +5,9 @@ use paxoscope::engine::syntax::{Caption, FieldPath, Scenario};
 #[test]
 fn scenarios_round_trip() {
     let texts = [
-        "(format: 2)",
+        "(format: 1)",
         include_str!("../../scenarios/worked_trace.ron"),
-        r##"Scenario(format: 2, title: "say \"x\" \\ ü", cluster: (clients: 2, acceptors: 5),
+        r##"Scenario(format: 1, title: "say \"x\" \\ ü", cluster: (clients: 2, acceptors: 5),
             options: (stable: [], first_slot: 0, window: 9, p2a: at_least,
                 lower_p2b: exit, duplicate_request: answer),
             workload: ["C0 put k v", "C0 noop"],
@@ -28,7 +28,7 @@ fn scenarios_round_trip() {
 
 #[test]
 fn action_positions_account_for_comments_and_a_byte_order_mark() {
-    let text = "\u{feff}// first\n(format: 2, actions: [\n  \"elect L0\", // ü /* \n /* a /* b */ \"no\" */ r#\"elect \"L0\"\"#])";
+    let text = "\u{feff}// first\n(format: 1, actions: [\n  \"elect L0\", // ü /* \n /* a /* b */ \"no\" */ r#\"elect \"L0\"\"#])";
     let scenario = Scenario::parse("test.ron", text).expect("a scenario");
     assert_eq!(scenario.actions.len(), 2);
     let positions = [0, 1].map(|index| {

@@ -8,7 +8,7 @@ use super::{apply, world_after};
 
 /// Returns a new cluster in which L0 has proposals for slots 1 and 2.
 fn world_with_proposals() -> World {
-    world_after(r#"(format: 2, actions: ["propose L0 1 put k1 v1", "propose L0 2 put k2 v2"])"#)
+    world_after(r#"(format: 1, actions: ["propose L0 1 put k1 v1", "propose L0 2 put k2 v2"])"#)
 }
 
 /// Applies `script` and returns the canonical text of the actions that it expands to.
@@ -54,7 +54,7 @@ fn input_without_a_statement_is_an_error() {
 
 #[test]
 fn request_without_a_client_uses_one_that_is_up() {
-    let world = world_after(r#"(format: 2, cluster: (clients: 2), actions: ["crash C0"])"#);
+    let world = world_after(r#"(format: 1, cluster: (clients: 2), actions: ["crash C0"])"#);
     let actions = parse_actions("Get k1", &world).unwrap();
     assert!(matches!(actions[..], [Action::Submit(ClientId(1), _)]));
 }

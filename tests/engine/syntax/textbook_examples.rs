@@ -57,7 +57,7 @@ fn multi_step_lines_are_saved_as_single_steps_and_reload() {
 
 #[test]
 fn elections_continue_from_a_given_ballot() {
-    let mut world = world_after(r#"(format: 2, actions: ["elect L1 5.1"])"#);
+    let mut world = world_after(r#"(format: 1, actions: ["elect L1 5.1"])"#);
     assert_eq!(world.leaders()[1].state.ballot_num.to_string(), "5.1");
     apply(&mut world, "elect L1");
     assert_eq!(world.leaders()[1].state.ballot_num.to_string(), "6.1");
@@ -66,7 +66,7 @@ fn elections_continue_from_a_given_ballot() {
 #[test]
 fn explicit_ballot_must_belong_to_the_leader_and_be_unused() {
     let world =
-        world_after(r#"(format: 2, actions: ["elect L0 0.0", "elect L1 5.1", "restart L1"])"#);
+        world_after(r#"(format: 1, actions: ["elect L0 0.0", "elect L1 5.1", "restart L1"])"#);
     assert!(error(&world, "elect L0 5.1").contains("belongs to L1"));
     assert!(error(&world, "elect L0 0.0").contains("higher than 0.0"));
     assert!(error(&world, "elect L1 4.1").contains("higher than 5.1"));
@@ -76,7 +76,7 @@ fn explicit_ballot_must_belong_to_the_leader_and_be_unused() {
 
 #[test]
 fn active_leader_starts_phase_2_for_a_direct_proposal() {
-    let mut world = world_after(r#"(format: 2, actions: ["elect L0; phase1 L0 A0 A1 A2"])"#);
+    let mut world = world_after(r#"(format: 1, actions: ["elect L0; phase1 L0 A0 A1 A2"])"#);
     apply(&mut world, "propose L0 1 Put k1 v1; deliver all");
     for replica in world.replicas() {
         assert_eq!(replica.state.decisions.get(&Slot(1)), Some(&CommandId::with_default_name(0)));
@@ -85,13 +85,13 @@ fn active_leader_starts_phase_2_for_a_direct_proposal() {
 
 #[test]
 fn invalid_proposals_are_rejected() {
-    let world = world_after(r#"(format: 2, actions: ["crash L1"])"#);
+    let world = world_after(r#"(format: 1, actions: ["crash L1"])"#);
     assert!(error(&world, "propose L1 1 Noop").contains("L1"));
     assert!(error(&world, "propose L0 0 Noop").contains("slot 0"));
     assert!(error(&world, "propose L0 4294967295 Noop").contains("slot 4294967295"));
     assert!(error(&world, "propose L0 1 none").contains("reserved"));
 
-    let reconfiguring = world_after(r#"(format: 2, actions: ["reconfigure A0"])"#);
+    let reconfiguring = world_after(r#"(format: 1, actions: ["reconfigure A0"])"#);
     assert!(error(&reconfiguring, "propose L0 1 Noop").contains("reconfiguration"));
 }
 

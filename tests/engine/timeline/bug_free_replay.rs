@@ -36,7 +36,7 @@ fn replay_blames_the_bug_that_took_effect() {
 
 #[test]
 fn no_replay_is_offered_if_the_bug_changed_the_initial_state() {
-    let text = "(format: 2, options: (start: run, bugs: [no_tiebreak]))";
+    let text = "(format: 1, options: (start: run, bugs: [no_tiebreak]))";
     let mut run = RunTree::new(Scenario::parse("test", text).unwrap().setup().unwrap()).unwrap();
     run.apply_line("deliver L0>A0").unwrap();
     assert!(BugFreeReplayPlan::new(&run).is_none());

@@ -114,7 +114,7 @@ fn undone_steps_are_saved_as_a_side_branch_after_redo_is_cleared() {
 #[test]
 fn scenario_without_a_saved_position_opens_at_its_start() {
     let run = load(
-        r#"(format: 2, actions: ["elect L0", "deliver L0>A0"],
+        r#"(format: 1, actions: ["elect L0", "deliver L0>A0"],
             branches: [(run: 0, after: 1, actions: ["crash L0"])])"#,
     );
     assert_eq!((run.step_number(), run.steps_ahead()), (0, 2));
@@ -122,18 +122,9 @@ fn scenario_without_a_saved_position_opens_at_its_start() {
 }
 
 #[test]
-fn fields_that_earlier_versions_wrote_are_ignored() {
-    let run = load(
-        r#"(format: 2, autosave: (time: 1, undone_step: 2), actions: ["elect L0", "crash A0"],
-            branches: [(run: 0, after: 1, title: "L0 crashes", actions: ["crash L0"])])"#,
-    );
-    assert_eq!(all_runs(run).len(), 2);
-}
-
-#[test]
 fn errors_in_branches_name_their_position() {
     let error = |fields: &str| {
-        let text = format!("(format: 2, actions: [\"elect L0\"],\n{fields})");
+        let text = format!("(format: 1, actions: [\"elect L0\"],\n{fields})");
         let scenario = Scenario::parse("a.ron", &text).unwrap();
         let error = run_from_scenario(&scenario).unwrap_err();
         error.to_file_error("a.ron", &text).to_string()

@@ -101,7 +101,7 @@ fn every_generated_name_can_be_parsed() {
 
 #[test]
 fn file_and_command_line_give_the_same_name() {
-    let run = run_of(r#"(format: 2, actions: ["propose L0 1 42"])"#);
+    let run = run_of(r#"(format: 1, actions: ["propose L0 1 42"])"#);
     sandbox_after("propose L0 1 42").shows("⟨1, 42⟩");
     Tui::run(&run).shows("⟨1, 42⟩");
 }
@@ -109,10 +109,10 @@ fn file_and_command_line_give_the_same_name() {
 #[test]
 fn names_listed_in_a_file_go_to_its_first_unnamed_commands() {
     let actions = r#"["noop; propose L0 1 B; noop; noop; submit C0 Ann"]"#;
-    let run = run_of(&format!(r#"(format: 2, names: ["Ann", "B", "Cy"], actions: {actions})"#));
+    let run = run_of(&format!(r#"(format: 1, names: ["Ann", "B", "Cy"], actions: {actions})"#));
     assert_eq!(names(&Tui::run(&run)), ["Ann", "B", "Cy", "A"]);
     for (names, problem) in [(r#""x", "x""#, "listed twice"), (r#""a b""#, "one word")] {
-        let error = Scenario::parse("test.ron", &format!("(format: 2, names: [{names}])"));
+        let error = Scenario::parse("test.ron", &format!("(format: 1, names: [{names}])"));
         assert!(error.unwrap_err().message.contains(problem), "{names}");
     }
 }

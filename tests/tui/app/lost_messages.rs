@@ -126,16 +126,6 @@ fn replica_that_restarts_without_any_state_is_not_reported_as_incorrect() {
 }
 
 #[test]
-fn run_in_format_1_that_drops_an_already_lost_message_fails_to_open_with_a_reason() {
-    let mut tui = Tui::home(Vec::new());
-    let old = r#"Scenario(format: 1, actions: ["crash A2", "elect L0", "drop L0>A2"])"#;
-    let effects = tui.app.open_saved_run("old", old, true);
-    assert_eq!((effects, tui.session_count()), (Vec::new(), 0));
-    let notice = tui.app.notice().unwrap();
-    assert!(notice.contains("before crashes and partitions lost messages"));
-}
-
-#[test]
 fn messages_sent_before_their_sender_crashes_still_arrive_in_timed_mode() {
     let mut tui = sandbox_after("elect L0; deliver all");
     tui.press("t").apply("propose L0 1 put k a; crash L0");

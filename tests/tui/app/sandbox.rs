@@ -418,7 +418,7 @@ fn colocating_roles_withdraws_the_request_to_replace_an_acceptor() {
 #[test]
 fn options_show_flexible_quorum_sizes() {
     let scenario =
-        "(format: 2, cluster: (acceptors: 5), options: (phase1_quorum: 4, phase2_quorum: 2))";
+        "(format: 1, cluster: (acceptors: 5), options: (phase1_quorum: 4, phase2_quorum: 2))";
     let mut tui = Tui::home(Vec::new());
     _ = tui.app.open_file_contents("run", scenario);
     tui.press("o").shows("4 of 5 in phase 1, and 2 in phase 2");

@@ -158,7 +158,7 @@ fn run_is_listed_without_parsing_its_steps() {
         assert_eq!(head.action_count(), 0);
         assert_eq!(listed(head), listed(Scenario::parse("run", &text).unwrap()));
     }
-    let by_hand = "Scenario(format: 2,\n    actions: [\"elect L0\"], title: \"Last\")";
+    let by_hand = "Scenario(format: 1,\n    actions: [\"elect L0\"], title: \"Last\")";
     assert_eq!(Scenario::parse_summary_fields("run", by_hand).unwrap().title, "Last");
 }
 
@@ -193,4 +193,12 @@ fn prepared_runs_are_listed_as_experiments_despite_their_captions() {
     let Some(Overlay::Picker(list)) = tui.app.overlay() else { panic!("{}", tui.text()) };
     let groups: Vec<_> = list.entries().iter().map(|entry| entry.group.as_str()).collect();
     assert_eq!(groups, ["With captions", "Experiments", "Experiments"]);
+}
+
+#[test]
+fn run_in_another_format_fails_to_open_with_a_reason() {
+    let mut tui = Tui::home(Vec::new());
+    let effects = tui.app.open_saved_run("other", "Scenario(format: 9)", true);
+    assert_eq!((effects, tui.session_count()), (Vec::new(), 0));
+    assert!(tui.app.notice().unwrap().contains("reads only `format: 1`"));
 }

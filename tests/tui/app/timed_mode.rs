@@ -255,7 +255,7 @@ fn change_of_timing_is_saved_without_a_further_step() {
 
 #[test]
 fn scenario_with_timed_actions_opens_at_its_end_with_its_plot() {
-    let text = r#"Scenario(format: 2, cluster: (leaders: 3), timetable: ["at 3s"])"#;
+    let text = r#"Scenario(format: 1, cluster: (leaders: 3), timetable: ["at 3s"])"#;
     let mut tui = Tui::home(Vec::new());
     _ = tui.app.open_file_contents("timetable.ron", text);
     tui.shows("3.00 s").shows("┼");

@@ -14,7 +14,7 @@ use crate::tui::fixtures::{DrawnScreen, for_each_lesson_frame, sandbox, sandbox_
 
 /// Opens the scenario with these RON `fields`.
 fn scenario(fields: &str) -> Tui {
-    let text = format!("(format: 2, {fields})");
+    let text = format!("(format: 1, {fields})");
     Tui::of(Session::from_scenario_text("test", &text).unwrap().0)
 }
 
