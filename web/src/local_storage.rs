@@ -39,13 +39,18 @@ fn parse_entry(key: &str, text: &str) -> Option<SaveData> {
     parse_storage_key(key)?.parse(text).ok()
 }
 
-/// Like [`parse_entry`], but may skip a run's steps, which a list of runs doesn't need.
+/// Like [`parse_entry`], but may skip a run's steps, which a list of runs doesn't need. An
+/// unreadable run is listed too, so that opening it can show the error.
 fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
     let SaveFileKey::Run(name) = parse_storage_key(key)? else {
         return parse_entry(key, text);
     };
-    let head = Scenario::parse_summary_fields(&name, text).ok()?;
-    Some(SaveData::Run(name, head))
+    match Scenario::parse_summary_fields(&name, text) {
+        Ok(head) => Some(SaveData::Run(name, head)),
+        // An empty text stands for a run that was deleted.
+        Err(_) if text.is_empty() => None,
+        Err(_) => Some(SaveData::unreadable_run(&name)),
+    }
 }
 
 /// Returns the key of the entry that holds the source of a custom lesson.
@@ -53,7 +58,8 @@ pub(crate) fn lesson_source_key(lesson: &Lesson) -> String {
     format!("{LESSON_PREFIX}{}", lesson.id)
 }
 
-/// Returns the runs, progress and lessons in `stored`, skipping entries that don't parse.
+/// Returns the runs, progress and lessons in `stored`, skipping progress and lessons that don't
+/// parse.
 pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     let mut library = ContentLibrary::default();
     let latest = stored.get(LATEST_PROGRESS_KEY).and_then(|key| stored.get_key_value(key));

@@ -389,6 +389,17 @@ fn unreadable_progress_is_backed_up_before_it_is_replaced() {
 }
 
 #[test]
+fn unreadable_run_is_listed_and_kept() {
+    let browser = Browser::default();
+    let other_format = "Scenario(format: 9)".to_owned();
+    browser.storage.borrow_mut().extend([("run/other".to_owned(), other_format.clone())]);
+    let mut tab = browser.open("#sandbox");
+    tab.press("j");
+    assert!(tab.text().contains("Unreadable file: other"), "{}", tab.text());
+    assert_eq!(browser.stored("run/other"), other_format);
+}
+
+#[test]
 fn short_links_are_shared_as_they_were_opened() {
     for link in ["#slides/13", "#roles/2"] {
         assert_eq!(Browser::default().open(link).share(), link);
