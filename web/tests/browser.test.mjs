@@ -169,6 +169,12 @@ test("a lecturer shares a lesson file, and a student follows the link to a copie
   assert.match(await paste(student), /^fixture\/1, wrong .*\(answered: Only L1\.\)$/m)
 })
 
+test("the app has the focus after the file dialog is closed without a file", async () => {
+  const page = await open("")
+  await Promise.all([page.waitForEvent("filechooser"), page.click("#open")])
+  assert.equal(await page.evaluate(() => document.activeElement.tagName), "MAIN")
+})
+
 test("dragging over a result selects it, and copying gives the whole result", async () => {
   const page = await openResult()
   await page.mouse.move(...await positionOf(page, "Test lesson: not done"))
