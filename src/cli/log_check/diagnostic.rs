@@ -293,6 +293,14 @@ impl LogRule {
         }
     }
 
+    /// Returns `true` if a correct Paxos that runs phase 1 for each slot can break the rule.
+    const fn assumes_promise_covers_every_slot(self) -> bool {
+        matches!(
+            self,
+            Self::PromiseNotBelowBallot | Self::VoteNotBelowBallot | Self::ReportsHighestVotes
+        )
+    }
+
     /// Returns the id of the built-in lesson that explains the rule.
     pub const fn lesson_id(self) -> &'static str {
         match self {
@@ -331,11 +339,26 @@ pub(super) type CheckResult = Result<(), LogError>;
 /// Builder methods for the diagnostic inside the error.
 impl LogError {
     pub(super) fn violation(rule: LogRule, message: impl AsRef<str>) -> Self {
+        Self::violation_with_causes(rule, message, rule.usual_causes())
+    }
+
+    /// Like [`Self::violation`], for a case that the rule's usual causes don't explain.
+    pub(super) fn violation_with_causes(
+        rule: LogRule,
+        message: impl AsRef<str>,
+        causes: &str,
+    ) -> Self {
         let lesson = format!("paxoscope lesson {}", rule.lesson_id());
         let diagnostic = LogDiagnostic::new(message.as_ref(), lesson);
-        Self::Violation(rule, Box::new(diagnostic))
+        let error = Self::Violation(rule, Box::new(diagnostic))
             .with_note(NoteKind::Rule, rule.statement())
-            .with_note(NoteKind::UsualCauses, rule.usual_causes())
+            .with_note(NoteKind::UsualCauses, causes);
+        if !rule.assumes_promise_covers_every_slot() {
+            return error;
+        }
+        let assumption = "a promise covers every slot, as in PMMC; if your program runs phase 1 \
+                          for each slot, write one log per slot, with that slot as `first_slot`";
+        error.with_note(NoteKind::Note, assumption)
     }
 
     pub(super) fn unusable_log(message: impl AsRef<str>) -> Self {

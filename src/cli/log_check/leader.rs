@@ -64,6 +64,9 @@ impl QuorumCheck<'_> {
             .values()
             .filter_map(|acceptor| SlotReport::new(acceptor, ballot, slot))
             .partition(|report| is_chosen || report.promise.from_slot <= slot);
+        if usable_reports.is_empty() && unusable_reports.is_empty() {
+            return Err(self.no_promises_error(proposal, line));
+        }
         if usable_reports.len() < self.quorum_size {
             return Err(self.too_few_promises_error(
                 proposal,
@@ -110,6 +113,21 @@ impl QuorumCheck<'_> {
             error = report.add_evidence_to_error(slot, error);
         }
         Err(error)
+    }
+
+    fn no_promises_error(&self, proposal: &PValueEvent, line: &LogLine) -> LogError {
+        let (name, ballot) = (sanitize_node_name(&proposal.node), proposal.ballot);
+        let message = format!("{name} proposes in ballot {ballot}, which no acceptor has promised");
+        let causes = "skipping phase 1, not logging the promises, or counting stale p1b replies";
+        let help = "the lowest ballot may safely skip phase 1; if yours does, log each acceptor's \
+                    promise of it right after `cluster`";
+        let error = LogError::violation_with_causes(LogRule::QuorumOfPromises, message, causes)
+            .with_offending_span(line.field_span("ballot"))
+            .with_note(NoteKind::Help, help);
+        if self.quorum_size == 1 && self.acceptors.contains_key(&proposal.node) {
+            return add_hint_about_unlogged_own_reply(error, &name, EventKind::Promise);
+        }
+        error
     }
 
     fn too_few_promises_error(

@@ -11,6 +11,8 @@ use super::event::{EventKind, LogBallot, LogEvent, LogLine, LogPValue, LogSlot, 
 /// Maximum length of a line. It bounds memory use on input without newlines.
 const MAX_LINE_BYTES: usize = 256 << 20;
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+/// The word `event` in UTF-16 of either byte order, when it is read as UTF-8.
+const EVENT_IN_UTF16: &str = "e\0v\0e\0n\0t";
 
 pub(super) struct LogReader<R> {
     input: R,
@@ -32,6 +34,9 @@ impl<R: BufRead> LogReader<R> {
             let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
             let line =
                 LogLine { number: self.line_number, text: String::from_utf8_lossy(bytes).into() };
+            if line.text.contains(EVENT_IN_UTF16) {
+                return Err(utf16_error(line.number));
+            }
             if line.text.starts_with('{') {
                 // Parse the bytes, to reject invalid UTF-8. In `line.text` it has become U+FFFD,
                 // which could make two different commands equal.
@@ -69,13 +74,18 @@ impl<R: BufRead> LogReader<R> {
 /// Returns `true` if `text` has a field named `event`, in JSON or in whatever notation a logging
 /// library has turned it into: `INFO {'event': 'vote'`, `msg="{\"event\":` or `event=vote`.
 fn looks_like_event(text: &str) -> bool {
-    // Removing NUL bytes makes this work for a log in UTF-16 too.
-    let bare = text.replace(['"', '\'', '\\', ' ', '\t', '\0'], "");
+    let bare = text.replace(['"', '\'', '\\', ' ', '\t'], "");
     let is_kind =
         |value: &str| EventKind::VARIANTS.iter().any(|kind| value.starts_with(&kind.to_string()));
     let names_event_kind =
         bare.split("event").skip(1).filter_map(|rest| rest.strip_prefix([':', '='])).any(is_kind);
     names_event_kind || (text.contains('{') && text.contains("\"event\""))
+}
+
+fn utf16_error(line_number: usize) -> LogError {
+    let help = "PowerShell's `>` writes UTF-16; use `| Out-File -Encoding utf8 run.log` instead";
+    LogError::unusable_log(format!("line {line_number} is in UTF-16, but a log must be UTF-8"))
+        .with_note(NoteKind::Help, help)
 }
 
 fn unparsable_line_error(line: &LogLine, error: &serde_json::Error) -> LogError {

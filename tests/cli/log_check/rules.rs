@@ -307,3 +307,27 @@ fn control_characters_in_names_and_commands_are_escaped() {
     assert!(!text.contains(['\u{1b}', '\u{9b}', '\r', '\u{7f}', '\u{202e}']), "{text:?}");
     assert!(text.lines().next().unwrap().ends_with("in one ballot"), "{text:?}");
 }
+
+#[test]
+fn program_with_a_promise_per_slot_is_told_to_write_a_log_per_slot() {
+    let log = Log::new().elect().choose(1, "A");
+    let with_higher_ballot = log.clone().promise("A2", [0, 1], &[]);
+    for text in [
+        log.promise("A0", [0, 1], &[]).assert_breaks(LogRule::ReportsHighestVotes),
+        with_higher_ballot
+            .clone()
+            .vote("A2", [0, 0], 1, "A")
+            .assert_breaks(LogRule::VoteNotBelowBallot),
+        with_higher_ballot.promise("A2", [0, 0], &[]).assert_breaks(LogRule::PromiseNotBelowBallot),
+    ] {
+        assert!(text.contains("one log per slot"), "{text}");
+    }
+    let cluster = json!({"event": "cluster", "acceptors": ["A0", "A1", "A2"], "first_slot": 2});
+    Log::with_cluster(&cluster.to_string()).elect().choose(2, "B").apply(2, "B").assert_passes();
+}
+
+#[test]
+fn proposal_without_any_promise_is_not_blamed_on_duplicated_replies() {
+    let text = Log::new().propose("L0", [0, 0], 1, "A").assert_breaks(LogRule::QuorumOfPromises);
+    assert!(text.contains("no acceptor has promised") && !text.contains("duplicated"), "{text}");
+}

@@ -95,6 +95,16 @@ fn slot_that_is_too_large_gets_no_advice_about_the_first_slot() {
 }
 
 #[test]
+fn log_in_utf16_is_told_to_be_utf8() {
+    let text = format!("\u{feff}{}", Log::new().elect().text);
+    for to_bytes in [u16::to_le_bytes, u16::to_be_bytes] {
+        let bytes: Vec<u8> = text.encode_utf16().flat_map(to_bytes).collect();
+        let error = check_log(&bytes[..]).unwrap_err().to_string();
+        assert!(error.contains("must be UTF-8"), "{error}");
+    }
+}
+
+#[test]
 fn log_without_a_cluster_is_rejected() {
     let log = Log::with_cluster("starting").promise("A0", [0, 0], &[]);
     assert_unusable(log.text, "the first event must be `cluster`");
@@ -144,7 +154,6 @@ fn line_that_resembles_an_event_makes_the_log_unusable() {
         format!("\u{1b}[32m{event}"),
         format!("level=info msg={event:?}"),
         format!("INFO:root:{}", event.replace('"', "'")),
-        event.chars().flat_map(|letter| ['\0', letter]).collect(),
         r#"12:00:01 {"event": "aply"}"#.to_owned(),
         r#"    "event": "apply","#.to_owned(),
         "INFO {node=R0, event=apply}".to_owned(),
