@@ -76,6 +76,11 @@ pub fn built_in_sources() -> &'static [BuiltInLessonSource] {
     ]
 }
 
+/// Returns `true` if `lesson` was parsed from the text of a built-in lesson.
+pub(super) fn is_built_in(lesson: &Lesson) -> bool {
+    built_in_sources().iter().any(|source| source.text == lesson.source())
+}
+
 /// Splits a name such as `slides/5` or `mine.ron/5` into a lesson and an optional page number.
 pub fn split_page_suffix(name: &str) -> (&str, Option<usize>) {
     if let Some((id, page)) = name.rsplit_once('/')
