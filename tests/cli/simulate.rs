@@ -3,9 +3,12 @@
 
 use std::path::Path;
 
+use paxoscope::engine::protocol::Cluster;
+use paxoscope::engine::sim::TimingSettings;
 use serde_json::Value;
 
 use crate::common::binary::{ProcessOutput, paxoscope};
+use crate::common::screen::Tui;
 
 fn arguments(flags: &str) -> Vec<&str> {
     ["simulate"].into_iter().chain(flags.split_whitespace()).collect()
@@ -71,7 +74,7 @@ fn check_warns_when_timed_actions_skip_what_was_due() {
     let text = r#"Scenario(format: 1, actions: ["at 0ms: elect L0", "at 3s: crash L0"])"#;
     std::fs::write(directory.path().join("run.ron"), text).unwrap();
     let checked = paxoscope(directory.path(), &["check", "run.ron"]);
-    assert!(checked.err.contains("action 2 skips steps"), "{checked:?}");
+    assert!(checked.err.contains("run.ron: action 2 skips steps"), "{checked:?}");
 }
 
 #[test]
@@ -135,7 +138,9 @@ fn unsafe_quorums_are_run_with_a_warning() {
         for (command, result) in [("simulate", "Invariants"), ("check", "ok")] {
             let output = paxoscope(directory.path(), &[command, "run.ron"]);
             assert!(output.out.contains(result), "{output:?}");
-            assert_eq!(output.err.contains("need not intersect"), !is_safe, "{output:?}");
+            for part in ["warning: run.ron: ", "need not intersect"] {
+                assert_eq!(output.err.contains(part), !is_safe, "{output:?}");
+            }
         }
     }
 }
@@ -160,4 +165,48 @@ fn saved_simulation_gives_the_same_figures_and_refuses_other_settings() {
     assert_eq!(simulate("run.ron --seconds 3").code, Some(0));
     assert!(simulate("--seconds 1 --save -").out.ends_with(")\n"));
     assert!(!simulate("--seconds 1 --save -").out.contains("Elections"));
+}
+
+#[test]
+fn flag_replaces_only_its_own_setting_at_the_start_of_a_timetable() {
+    let directory = tempfile::tempdir().unwrap();
+    let simulate = |first_line, flags| {
+        simulate_file(directory.path(), &[first_line, "at 1s with seed=3", "at 2s"], flags)
+    };
+    let with_flag = simulate("at 0s with seed=1 delay=50", "--seed 2");
+    assert_eq!(with_flag, simulate("at 0s with seed=2 delay=50", ""));
+    assert_ne!(with_flag, simulate("at 0s with seed=1 delay=50", ""));
+}
+
+#[test]
+fn help_gives_the_defaults_of_the_timing_flags() {
+    let help = paxoscope(Path::new("."), &arguments("--help")).out;
+    for setting in TimingSettings::default().all() {
+        let setting = setting.to_string();
+        let (name, value) = setting.split_once('=').unwrap();
+        let (_, entry) = help.split_once(&format!("  --{name}")).unwrap();
+        let (_, default) = entry.split_once("[default: ").unwrap();
+        assert!(default.starts_with(&format!("{value}]")), "{setting}: {help}");
+    }
+}
+
+#[test]
+fn crash_that_was_undone_is_not_simulated() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("elect L0; deliver all").apply("crash A1; crash A2").press("left");
+    std::fs::write(directory.path().join("run.ron"), tui.saved()).unwrap();
+    let output = paxoscope(directory.path(), &arguments("run.ron --seconds 2 --json"));
+    let report: Value = serde_json::from_str(&output.out).unwrap();
+    assert_ne!(report["commands"], 0);
+}
+
+#[test]
+fn elections_that_are_under_way_at_the_start_are_counted() {
+    let directory = tempfile::tempdir().unwrap();
+    let text = "(format: 1, options: (start: run))";
+    std::fs::write(directory.path().join("run.ron"), text).unwrap();
+    let output = paxoscope(directory.path(), &arguments("run.ron --seconds 1 --json"));
+    let report: Value = serde_json::from_str(&output.out).unwrap();
+    assert_eq!(report["elections"], 2);
 }

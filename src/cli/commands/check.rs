@@ -185,7 +185,7 @@ fn check_and_summarize_scenario(name: &str, text: &str) -> Result<String, FileEr
     let scenario = Scenario::parse(name, text)?;
     let mut run = run_from_scenario(&scenario).map_err(|error| error.to_file_error(name, text))?;
     run.jump_to_end();
-    warn_of_unsafe_quorums(run.world().context());
+    warn_of_unsafe_quorums(name, run.world().context());
     let actions = format_count(run.step_number() as usize, "action", "actions");
     let violation = describe_first_violation(&run).unwrap_or_default();
     // Paxoscope writes a position into every file. In its own runs, skipping was the user's choice.
@@ -193,23 +193,24 @@ fn check_and_summarize_scenario(name: &str, text: &str) -> Result<String, FileEr
         && let Some(step) = run.first_step_that_skips_time()
     {
         file_io::print_to_stderr(&format!(
-            "warning: action {step} skips steps that were due earlier; to let the clock run \
-             between the lines, write `timetable` instead of `actions`"
+            "warning: {name}: action {step} skips steps that were due earlier; to let the clock \
+             run between the lines, write `timetable` instead of `actions`"
         ));
     }
     Ok(format!("{actions}{violation}"))
 }
 
-/// Warns if the quorums of the two phases need not intersect. This is not an error, because unsafe
-/// quorums are useful in teaching.
-pub(super) fn warn_of_unsafe_quorums(context: &ProtocolContext) {
+/// Warns if the quorums of the two phases in the file `name` need not intersect. This is not an
+/// error, because unsafe quorums are useful in teaching.
+pub(super) fn warn_of_unsafe_quorums(name: &str, context: &ProtocolContext) {
     if !context.quorums_intersect() {
         let [phase1, phase2] = [Phase::One, Phase::Two]
             .map(|phase| context.quorum(phase, Configuration::Initial).size());
         let acceptors = context.cluster.acceptors;
         file_io::print_to_stderr(&format!(
-            "warning: quorums of {phase1} and {phase2} out of {acceptors} acceptors need not intersect, so two \
-             commands can be chosen for one slot; for safety, the sizes must add up to more than {acceptors}"
+            "warning: {name}: quorums of {phase1} and {phase2} out of {acceptors} acceptors need \
+             not intersect, so two commands can be chosen for one slot; for safety, the sizes must \
+             add up to more than {acceptors}"
         ));
     }
 }

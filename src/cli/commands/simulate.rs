@@ -3,12 +3,11 @@
 //! A scenario file may have a *timetable*. Each of its lines gives a time, and the actions to take
 //! or the settings to change at that time. Between the lines, the cluster runs by itself.
 
-use std::fmt;
+use std::io::{self, IsTerminal, Write};
 use std::ops::Range;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::value_parser;
@@ -21,18 +20,22 @@ use crate::cli::file_io;
 use crate::cli::file_io::{CliError, FileKind};
 use crate::cli::flags::ClusterArgs;
 use crate::engine::protocol::OnDuplicateRequest;
-use crate::engine::sim::{BackOff, Clock, Measurement, Simulation, TimingSettings};
+use crate::engine::sim::{BackOff, Clock, Measurement, Simulation, TimingSetting, TimingSettings};
 use crate::engine::syntax::{FieldError, FieldPath, Scenario, TimedLine};
 use crate::engine::timeline::{
     MAX_TIMETABLE_TIME, RunTree, TimedRun, TimetableError, run_from_scenario, scenario_from_run,
 };
 
 const DEFAULT_RUN_DURATION: Duration = Duration::from_secs(30);
+/// The time before the first progress update. On a terminal, it is also the time between updates.
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
+/// The time between updates if standard error is a file or a pipe, where each update adds a line.
+const REDIRECTED_PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// A saved run, or a scenario with a timetable; see `paxoscope formats`. Unless the run is
-    /// timed already, the flags give its initial settings
+    /// timed already, the flags replace its settings at 0 s
     #[arg(value_name = "FILE", conflicts_with = "ClusterArgs")]
     file: Option<PathBuf>,
     #[command(flatten)]
@@ -44,7 +47,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "SECONDS", value_parser = parse_seconds)]
     seconds: Option<Duration>,
     #[command(flatten)]
-    timing: Option<TimingArgs>,
+    timing: TimingArgs,
     /// Save the run to a new file, which `paxoscope sandbox` can open
     #[arg(long, value_name = "RUN.ron")]
     save: Option<PathBuf>,
@@ -55,41 +58,35 @@ pub(crate) struct Args {
 
 #[derive(clap::Args, Debug)]
 struct TimingArgs {
-    /// Seed for jitter and loss; the same seed gives the same run
-    #[arg(long, value_name = "N", default_value_t = TimingSettings::default().seed)]
-    seed: u64,
-    /// Mean one-way message delay
-    #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().delay))]
-    delay_ms: u64,
-    /// Maximum deviation from the mean delay
+    /// Seed for jitter and loss; the same seed gives the same run [default: 1]
+    #[arg(long, value_name = "N")]
+    seed: Option<u64>,
+    /// Mean one-way message delay [default: 100]
+    #[arg(long, value_name = "MS")]
+    delay_ms: Option<u64>,
+    /// Maximum deviation from the mean delay [default: 20]
     #[arg(long, value_name = "PERCENT", value_parser = parse_percent)]
-    #[arg(default_value_t = TimingSettings::default().jitter_percent)]
-    jitter: u8,
-    /// Percentage of messages to drop
+    jitter: Option<u8>,
+    /// Percentage of messages to drop [default: 0]
     #[arg(long, value_name = "PERCENT", value_parser = parse_percent)]
-    #[arg(default_value_t = TimingSettings::default().loss_percent)]
-    loss: u8,
-    /// Time a node takes to send or receive one message
-    #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().service_time))]
-    service_ms: u64,
-    /// Time an acceptor waits for its disk before it promises or accepts
-    #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().disk_delay))]
-    disk_ms: u64,
-    /// Interval at which a passive leader pings its rival
-    #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().ping_interval))]
-    ping_ms: u64,
+    loss: Option<u8>,
+    /// Time a node takes to send or receive one message [default: 5]
+    #[arg(long, value_name = "MS")]
+    service_ms: Option<u64>,
+    /// Time an acceptor waits for its disk before it promises or accepts [default: 50]
+    #[arg(long, value_name = "MS")]
+    disk_ms: Option<u64>,
+    /// Interval at which a passive leader pings its rival [default: 300]
+    #[arg(long, value_name = "MS")]
+    ping_ms: Option<u64>,
     /// Time a passive leader waits for a silent rival before starting an election; it should
-    /// cover a round trip and a few ping intervals
-    #[arg(long, value_name = "MS", default_value_t = millis(TimingSettings::default().timeout))]
-    timeout_ms: u64,
+    /// cover a round trip and a few ping intervals [default: 1000]
+    #[arg(long, value_name = "MS")]
+    timeout_ms: Option<u64>,
     /// Retry policy of a preempted leader, unless the file's options make it retry at once
+    /// [default: fixed]
     #[arg(long, value_name = "POLICY", value_parser = back_off_parser())]
-    #[arg(default_value_t = TimingSettings::default().back_off)]
-    back_off: BackOff,
-}
-
-fn millis(duration: Duration) -> u64 {
-    duration.as_millis() as u64
+    back_off: Option<BackOff>,
 }
 
 fn parse_seconds(text: &str) -> Result<Duration, String> {
@@ -119,18 +116,21 @@ fn back_off_parser() -> impl TypedValueParser<Value = BackOff> {
 }
 
 impl TimingArgs {
-    fn settings(&self) -> TimingSettings {
-        TimingSettings {
-            seed: self.seed,
-            delay: Duration::from_millis(self.delay_ms),
-            jitter_percent: self.jitter,
-            loss_percent: self.loss,
-            service_time: Duration::from_millis(self.service_ms),
-            disk_delay: Duration::from_millis(self.disk_ms),
-            ping_interval: Duration::from_millis(self.ping_ms),
-            timeout: Duration::from_millis(self.timeout_ms),
-            back_off: self.back_off,
-        }
+    /// Returns a setting for each flag that was given.
+    fn settings(&self) -> Vec<TimingSetting> {
+        let time = |millis: Option<u64>| millis.map(Duration::from_millis);
+        let settings = [
+            self.seed.map(TimingSetting::Seed),
+            time(self.delay_ms).map(TimingSetting::Delay),
+            self.jitter.map(TimingSetting::Jitter),
+            self.loss.map(TimingSetting::Loss),
+            time(self.service_ms).map(TimingSetting::Service),
+            time(self.disk_ms).map(TimingSetting::Disk),
+            time(self.ping_ms).map(TimingSetting::Ping),
+            time(self.timeout_ms).map(TimingSetting::Timeout),
+            self.back_off.map(TimingSetting::BackOff),
+        ];
+        settings.into_iter().flatten().collect()
     }
 }
 
@@ -138,10 +138,10 @@ impl Args {
     /// Returns the clock that continues `run`: its own if it is timed, or else a new one.
     fn clock_for(&self, run: &RunTree) -> Result<Clock, String> {
         let Some(clock) = run.clock() else {
-            let settings = self.timing.as_ref().map(TimingArgs::settings).unwrap_or_default();
+            let settings = TimingSettings::default().with(&self.timing.settings());
             return Clock::new(settings, run.world()).map_err(|error| error.to_string());
         };
-        if self.timing.is_some() {
+        if !self.timing.settings().is_empty() {
             let message =
                 "this run has its timing already; leave out the seed and the timing flags";
             return Err(message.to_owned());
@@ -175,6 +175,10 @@ impl Args {
                 return Err(CliError::Usage(message.to_owned()));
             }
             scenario.options.window = window;
+        }
+        // Of two values for one setting, the later one counts.
+        for line in scenario.timetable.iter_mut().filter(|line| line.time.is_zero()) {
+            line.settings.extend(self.timing.settings());
         }
         Ok((scenario, file))
     }
@@ -211,8 +215,7 @@ impl ScenarioFile {
 
 /// Runs the simulation and prints its summary. The exit code is 1 if an invariant was violated.
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    let progress = SimulationProgress::default();
-    let (summary, run) = file_io::run_showing_progress(&progress, || simulate(args, &progress))?;
+    let (summary, run) = simulate(args)?;
     let report = if args.json {
         serde_json::to_string_pretty(&summary).expect("all keys are strings") + "\n"
     } else {
@@ -235,15 +238,13 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 
 /// Returns the summary, and the run for `--save`. A [`Simulation`] keeps no history, so with
 /// `--save` the timetable is also played on the run, which records each step.
-fn simulate(
-    args: &Args,
-    progress: &SimulationProgress,
-) -> Result<(SimulationSummary, RunTree), CliError> {
+fn simulate(args: &Args) -> Result<(SimulationSummary, RunTree), CliError> {
     let (mut scenario, file) = args.scenario()?;
     let timetable = std::mem::take(&mut scenario.timetable);
-    let mut run = run_from_scenario(&scenario).map_err(|error| file.to_cli_error(&error))?;
+    let run = run_from_scenario(&scenario).map_err(|error| file.to_cli_error(&error))?;
+    let mut run = run.with_only_replayed_steps_ahead();
     run.jump_to_end();
-    warn_of_unsafe_quorums(run.world().context());
+    warn_of_unsafe_quorums(&file.name, run.world().context());
     let clock = args.clock_for(&run).map_err(CliError::Usage)?;
     let lines = args.lines_to_play(timetable, clock.now());
     if let Some(path) = &args.save {
@@ -253,36 +254,56 @@ fn simulate(
     }
     let mut simulation = Simulation::resume(run.state().clone(), clock);
     if args.save.is_some() {
-        play_timetable(&mut run, &lines, progress).map_err(|error| file.to_cli_error(&error))?;
+        play_timetable(&mut run, &lines).map_err(|error| file.to_cli_error(&error))?;
     }
-    play_timetable(&mut simulation, &lines, progress).map_err(|error| file.to_cli_error(&error))?;
+    play_timetable(&mut simulation, &lines).map_err(|error| file.to_cli_error(&error))?;
     Ok((SimulationSummary::new(&simulation, &lines), run))
 }
 
-/// How far the simulation has come. The step count is shown too, because the virtual time of a huge
-/// cluster barely advances.
-#[derive(Default)]
-struct SimulationProgress {
-    milliseconds: AtomicU64,
-    steps: AtomicU64,
+/// Shows on standard error how far the simulation has come, ignoring write errors. A quick
+/// simulation shows nothing. On a terminal, each update replaces the previous one, and the last is
+/// erased.
+struct ProgressLine {
+    steps: u64,
+    next_update: Instant,
+    /// The number of columns that the updates have written on a terminal.
+    width: usize,
 }
 
-impl fmt::Display for SimulationProgress {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let time = Duration::from_millis(self.milliseconds.load(Ordering::Relaxed));
-        match self.steps.load(Ordering::Relaxed) {
-            0 => write!(f, "Loading the run"),
-            step => write!(f, "Simulated {:.3} s, step {step}", time.as_secs_f64()),
+impl ProgressLine {
+    fn new() -> Self {
+        Self { steps: 0, next_update: Instant::now() + PROGRESS_INTERVAL, width: 0 }
+    }
+
+    /// Counts a step at the virtual `time`, and prints an update if one is due.
+    fn count_step(&mut self, time: Duration) {
+        self.steps += 1;
+        if Instant::now() < self.next_update {
+            return;
+        }
+        // The step count is shown too, because the virtual time of a huge cluster barely advances.
+        let message = format!("Simulated {:.3} s, step {}", time.as_secs_f64(), self.steps);
+        if io::stderr().is_terminal() {
+            self.next_update = Instant::now() + PROGRESS_INTERVAL;
+            self.width = message.len();
+            let _ = write!(io::stderr(), "{message}\r");
+        } else {
+            self.next_update = Instant::now() + REDIRECTED_PROGRESS_INTERVAL;
+            file_io::print_to_stderr(&message);
         }
     }
 }
 
-fn play_timetable(
-    run: &mut impl TimedRun,
-    lines: &[TimedLine],
-    progress: &SimulationProgress,
-) -> Result<(), FieldError> {
-    let mut steps = 0;
+impl Drop for ProgressLine {
+    fn drop(&mut self) {
+        if self.width > 0 {
+            let _ = write!(io::stderr(), "{}\r", " ".repeat(self.width));
+        }
+    }
+}
+
+fn play_timetable(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), FieldError> {
+    let mut progress = ProgressLine::new();
     for (index, line) in lines.iter().enumerate() {
         let path = FieldPath::ROOT.join_field("timetable").join_index(index);
         let to_field_error = |error| match error {
@@ -295,10 +316,7 @@ fn play_timetable(
         while line.time <= MAX_TIMETABLE_TIME
             && let Some(time) = run.take_step_due_before(line.time).map_err(to_field_error)?
         {
-            steps += 1;
-            let milliseconds = time.as_millis() as u64;
-            progress.milliseconds.store(milliseconds, Ordering::Relaxed);
-            progress.steps.store(steps, Ordering::Relaxed);
+            progress.count_step(time);
         }
         run.play_line(line).map_err(to_field_error)?;
     }

@@ -26,14 +26,15 @@ fn progress_moves_within_one_virtual_instant_and_ctrl_c_stops_it() {
 }
 
 #[test]
-fn progress_is_logged_even_before_the_file_has_been_read() {
-    let mut child = Command::new(PROGRAM)
-        .args(["simulate", "-"])
-        .stdin(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .unwrap();
+fn progress_is_logged_if_standard_error_is_not_a_terminal() {
+    let data = tempdir().unwrap();
+    let file = data.path().join("huge.ron");
+    fs::write(&file, HUGE).unwrap();
+    let mut child =
+        Command::new(PROGRAM).arg("simulate").arg(file).stderr(Stdio::piped()).spawn().unwrap();
     let mut log = BufReader::new(child.stderr.take().unwrap()).lines();
-    assert_eq!(log.next().unwrap().unwrap(), "Loading the run");
+    let first_line = log.next();
+    child.kill().unwrap();
     child.wait().unwrap();
+    assert!(first_line.unwrap().unwrap().starts_with("Simulated 0.00"));
 }

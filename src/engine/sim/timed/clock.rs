@@ -40,8 +40,9 @@ pub struct Clock {
 }
 
 impl Clock {
-    /// Starts a clock at time zero. The messages in flight in `world` count as just sent. If all
-    /// leaders are up and there has been no election yet, each starts one.
+    /// Starts a clock at time zero. The messages in flight in `world` count as just sent, and the
+    /// elections under way as just started. If all leaders are up and there has been no election
+    /// yet, each starts one.
     ///
     /// # Errors
     ///
@@ -62,6 +63,10 @@ impl Clock {
         clock.record_settings_changed_since(&TimingSettings::default());
         if is_before_first_election(world) {
             clock.leaders_before_first_election = world.cluster().leaders().collect();
+        }
+        let running_leaders = world.leaders().iter().filter(|leader| leader.up);
+        for &ballot in running_leaders.flat_map(|leader| leader.state.scouts.keys()) {
+            clock.metrics.record_mark(Duration::ZERO, TimeAxisMark::Election(ballot));
         }
         for envelope in world.network().all_copies() {
             clock.transmit(envelope, Duration::ZERO, world);
