@@ -137,6 +137,9 @@ pub(super) fn check_lesson_fits_screen(lesson: Lesson) -> Result<(), FileError> 
             let (columns, rows) = STANDARD_SCREEN_SIZE;
             let message = match widgets::lesson_frame_overflow(app, STANDARD_SCREEN_SIZE) {
                 None => return Ok(()),
+                Some(Overflow::Title) => format!(
+                    "the title doesn't fit in {columns} columns with the page number: shorten it"
+                ),
                 Some(Overflow::Text) => {
                     format!(
                         "{text_name} doesn't fit in {columns}x{rows}: shorten it or split the page"

@@ -400,7 +400,9 @@ impl RunScreen<'_> {
 /// The part of a lesson frame (what is shown between two key presses) that doesn't fit on a screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Overflow {
-    /// The title or the text is cut off.
+    /// The page's title is cut off.
+    Title,
+    /// The text is cut off.
     Text,
     /// The page's code or log panel is cut off, or leaves no room for the cluster's boxes.
     CodeOrLogPanel,
@@ -413,7 +415,10 @@ pub fn lesson_frame_overflow(app: &App, (width, height): (u16, u16)) -> Option<O
     let drawn = crate::tui::widgets::draw(app, DisplayOptions::default(), buf.area, &mut buf);
     let heading = app.heading();
     let title_fits = display_width(&format!(" {}  {} ", heading.title, heading.position)) <= width;
-    if !drawn.shows_whole_text || !title_fits {
+    if !title_fits {
+        return Some(Overflow::Title);
+    }
+    if !drawn.shows_whole_text {
         return Some(Overflow::Text);
     }
     drawn.is_code_or_log_cut_off.then_some(Overflow::CodeOrLogPanel)
