@@ -60,7 +60,7 @@ impl ClusterArgs {
 pub(crate) struct DisplayFlags {
     /// Use line mode (for screen readers and scripts)
     #[arg(long, global = true)]
-    pub(super) plain: bool,
+    plain: bool,
     /// Use bold colors and never dim text (for projectors)
     #[arg(long, global = true)]
     high_contrast: bool,

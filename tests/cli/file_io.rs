@@ -120,16 +120,12 @@ fn loading_a_scenario_stops_at_the_first_invalid_action() {
         "{result:?}"
     );
     assert!(result.out.contains("A0 adopts"), "{result:?}");
-    let result = paxoscope(dir.path(), &["export", "run.ron", "--format=text"]);
+    let result = paxoscope(dir.path(), &["export", "run.ron", "-o", "figure.svg"]);
     assert!(
         result.code == Some(2) && result.err.contains("action 3, `deliver L1>A0`"),
         "{result:?}"
     );
-    assert_eq!(
-        result.out,
-        paxoscope(dir.path(), &["export", "run.ron", "--format=text", "--step", "2"]).out
-    );
-    assert_eq!(paxoscope(dir.path(), &["export", "run.ron", "--step", "3"]).code, Some(2));
+    assert!(!dir.path().join("figure.svg").exists());
 }
 
 #[test]

@@ -53,20 +53,6 @@ fn help_lists_only_the_display_options_that_a_subcommand_uses() {
 }
 
 #[test]
-fn display_option_that_a_subcommand_would_ignore_is_rejected() {
-    for (line, error) in [
-        ("simulate --mouse", "`--mouse` has no effect on `simulate`"),
-        ("--ascii formats", "`--ascii` has no effect on `formats`"),
-        ("export slides/31 --plain", "`--plain` has no effect on `export`"),
-    ] {
-        let arguments: Vec<&str> = line.split(' ').collect();
-        let result = paxoscope(Path::new("."), &arguments);
-        assert_eq!(result.code, Some(2), "{line}");
-        assert!(result.err.contains(error), "{}", result.err);
-    }
-}
-
-#[test]
 fn completion_scripts_cover_subcommands_and_options() {
     for shell in ["bash", "zsh", "fish", "powershell"] {
         let script = stdout_of(&["completions", shell]);

@@ -216,14 +216,14 @@ fn malicious_scenario_produces_one_short_error() {
 }
 
 #[test]
-fn oversized_run_is_exported_up_to_the_limit() {
+fn oversized_run_is_refused_in_one_line() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("large.ron");
     let actions = "\n\"resend C0\",".repeat(25_001);
     fs::write(&file, format!("(format: 1, actions: [{actions}])")).unwrap();
     let result = paxoscope(dir.path(), &["export".as_ref(), file.as_os_str()], b"");
     assert_eq!(result.code, Some(2), "{}", result.err);
-    assert!(!result.out.is_empty(), "what fits is shown");
+    assert!(result.out.is_empty(), "a failed export writes nothing");
     assert!(result.err.contains("this run is full"), "{}", result.err);
     assert_eq!(result.err.lines().count(), 1, "{}", result.err);
 }

@@ -309,9 +309,9 @@ fn copy_that_keeps_the_id_is_listed_and_reported() {
 }
 
 #[test]
-fn unknown_source_is_an_error_with_examples() {
+fn unknown_source_is_an_error_with_a_suggestion() {
     let output = paxoscope(tempdir().unwrap().path(), &["new-lesson", "-", "--from", "slidez"]);
-    assert!(output.err.contains("such as `slides`"), "{}", output.err);
+    assert!(output.err.contains("did you mean `slides`?"), "{}", output.err);
 }
 
 #[test]

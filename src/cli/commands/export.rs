@@ -94,8 +94,6 @@ enum ExportError {
     EndBeforeStart,
     #[error("there is no step {step}: the last step is {last}")]
     NoSuchStep { step: usize, last: usize },
-    #[error("`{flag}` has no effect with `{other}`; leave it out")]
-    FlagWithoutEffect { flag: &'static str, other: &'static str },
     #[error(
         "the image is an SVG, so its name must end in .svg; to get a PNG or a PDF, convert it, as \
          in `rsvg-convert --format png --output a.png a.svg`"
@@ -111,6 +109,13 @@ enum ExportError {
     NoEvents,
     #[error("this page has no such picture; export its text with --view screen")]
     EmptyFigure,
+    #[error("no step has been taken by then, so there is no sequence diagram")]
+    NoSteps,
+    #[error(
+        "--step and --end-step are in different runs of the lesson, and a sequence diagram shows \
+         only one; leave out --end-step to draw the steps up to --step"
+    )]
+    DifferentRuns,
     #[error("{0}; choose a part of the run, as in --step 100 --end-step 160")]
     Diagram(#[from] DiagramTooLong),
 }
@@ -135,41 +140,11 @@ fn parse_size(text: &str) -> Result<(u16, u16), ExportError> {
 }
 
 pub(crate) fn run(args: &Args, flags: &DisplayFlags) -> Result<ExitCode, CliError> {
-    let display = flags.display_options_for_file();
-    check_flags_apply(args, display)?;
     check_name_fits_format(args)?;
-    let (session, load_error) = load::load_run_or_lesson(&args.name)?;
-    let output = export(session, args, display)?;
+    let session = load::load_run_or_lesson(&args.name)?;
+    let output = export(session, args, flags.display_options_for_file())?;
     file_io::write_new_file(&args.output, &output)?;
-    // A run is exported up to its first invalid action. Fail anyway, so that a script notices.
-    match load_error {
-        Some(error) => Err(error.into()),
-        None => Ok(ExitCode::SUCCESS),
-    }
-}
-
-/// Fails if a flag would be ignored, given the format and the view.
-fn check_flags_apply(args: &Args, display: DisplayOptions) -> Result<(), ExportError> {
-    let colors = [("--light", args.light), ("--high-contrast", display.is_high_contrast)];
-    let size = [("--size", args.size.is_some())];
-    let drawing = [("--view", args.view != ExportView::Cluster), ("--ascii", display.is_ascii)];
-    let refuse = |other, flags: &[(&'static str, bool)]| match flags
-        .iter()
-        .find(|(_, is_given)| *is_given)
-    {
-        Some(&(flag, _)) => Err(ExportError::FlagWithoutEffect { flag, other }),
-        None => Ok(()),
-    };
-    match args.format {
-        ExportFormat::Svg => {}
-        ExportFormat::Text => refuse("--format text", &colors)?,
-        ExportFormat::Log => refuse("--format log", &[&colors[..], &size, &drawing].concat())?,
-    }
-    match args.view {
-        ExportView::Cluster | ExportView::Acceptors | ExportView::Screen => Ok(()),
-        ExportView::Votes => refuse("--view votes", &size),
-        ExportView::Sequence => refuse("--view sequence", &size),
-    }
+    Ok(ExitCode::SUCCESS)
 }
 
 /// Fails if the extension of the output file promises another format.
@@ -187,42 +162,58 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
     let positions = requested_positions(&session, args)?;
     let title = session.heading().title;
     let mut app = App::showing(session);
-    let mut first_diagram_step = 1;
-    if args.end_step.is_some() {
-        app.seek(*positions.start());
-        first_diagram_step = screen_scene(&app).history.run.step_number().max(1);
-    }
     app.seek(*positions.end());
     let theme = if args.light { svg::LIGHT } else { svg::DARK };
-    let is_animation = args.end_step.is_some() && args.view != ExportView::Sequence;
-    match args.format {
-        ExportFormat::Svg if args.view == ExportView::Sequence => {
+    match (args.format, args.view) {
+        (ExportFormat::Svg, ExportView::Sequence) => {
+            let first_step = first_diagram_step(&mut app, args, positions)?;
             let scene = Scene::figure(&screen_scene(&app));
-            let (cells, arrows) = SequenceFigure::new(&scene.history, first_diagram_step)?
-                .render_with_arrows(display);
+            let (cells, arrows) =
+                SequenceFigure::new(&scene.history, first_step)?.render_with_arrows(display);
             Ok(svg::render(&[cells], &arrows, &title, theme))
         }
-        ExportFormat::Svg => {
-            let mut figures = Vec::new();
-            for position in positions {
-                app.seek(position);
-                figures.push(render_view(&app, args, display, first_diagram_step)?);
-            }
+        (ExportFormat::Text, ExportView::Sequence) => {
+            let first_step = first_diagram_step(&mut app, args, positions)?;
+            let figure = render_view(&app, args, display, first_step)?;
+            Ok(widgets::buffer_to_string(&figure) + "\n")
+        }
+        (ExportFormat::Svg, _) => {
+            let figures = render_positions(&mut app, args, display, positions)?;
             Ok(svg::render(&figures, &[], &title, theme))
         }
-        ExportFormat::Text | ExportFormat::Log if is_animation => {
+        (ExportFormat::Text | ExportFormat::Log, _) if args.end_step.is_some() => {
             Err(ExportError::AnimationNeedsSvg)
         }
-        ExportFormat::Text => {
-            Ok(widgets::buffer_to_string(&render_view(&app, args, display, first_diagram_step)?)
-                + "\n")
+        (ExportFormat::Text, _) => {
+            let figures = render_positions(&mut app, args, display, positions)?;
+            Ok(figures.iter().map(|figure| widgets::buffer_to_string(figure) + "\n").collect())
         }
-        ExportFormat::Log => {
+        (ExportFormat::Log, _) => {
             let log = export_log(screen_scene(&app).history.run)?;
             // The first line describes the cluster, and `check-log` refuses a log with no more.
             if log.lines().count() == 1 { Err(ExportError::NoEvents) } else { Ok(log) }
         }
     }
+}
+
+/// Returns the number of the step at which the sequence diagram of `positions` begins, and leaves
+/// `app` at the last position.
+fn first_diagram_step(
+    app: &mut App,
+    args: &Args,
+    positions: RangeInclusive<usize>,
+) -> Result<u32, ExportError> {
+    let [at_start, at_end] = [positions.start(), positions.end()].map(|&position| {
+        app.seek(position);
+        screen_scene(app).history.run.actions()
+    });
+    if !at_end.starts_with(&at_start) {
+        return Err(ExportError::DifferentRuns);
+    }
+    if at_end.is_empty() {
+        return Err(ExportError::NoSteps);
+    }
+    Ok(if args.end_step.is_some() { at_start.len().max(1) as u32 } else { 1 })
 }
 
 /// Returns the positions that `--step` and `--end-step` select.
@@ -252,6 +243,26 @@ fn requested_positions(
     Ok(base_position + start..=base_position + end)
 }
 
+/// Renders a figure for each of `positions`. In an animation, some may be empty, such as that of a
+/// page with only text, or the votes before the first one.
+fn render_positions(
+    app: &mut App,
+    args: &Args,
+    display: DisplayOptions,
+    positions: RangeInclusive<usize>,
+) -> Result<Vec<Buffer>, ExportError> {
+    let mut figures = Vec::new();
+    for position in positions {
+        app.seek(position);
+        figures.push(render_view(app, args, display, 1)?);
+    }
+    if figures.iter().all(|figure| widgets::buffer_to_string(figure).is_empty()) {
+        let is_votes = args.view == ExportView::Votes;
+        return Err(if is_votes { ExportError::NoVotes } else { ExportError::EmptyFigure });
+    }
+    Ok(figures)
+}
+
 /// Renders the current position of `app`. Only a sequence diagram uses `first_diagram_step`.
 fn render_view(
     app: &App,
@@ -272,7 +283,7 @@ fn render_view(
             widgets::render_cluster(scene, display, size)
         }
     };
-    let figure = match args.view {
+    Ok(match args.view {
         ExportView::Cluster => render_cluster(&scene),
         ExportView::Acceptors => {
             render_cluster(&Scene::exam_figure(&screen, &scene.history.view.acceptors_only()))
@@ -281,18 +292,13 @@ fn render_view(
             let mut view = scene.history.view.clone();
             view.hide_concept(HideableConcept::Chosen);
             widgets::render_vote_grid(&Scene::exam_figure(&screen, &view), display)
-                .ok_or(ExportError::NoVotes)?
+                .unwrap_or_default()
         }
         ExportView::Sequence => {
             SequenceFigure::new(&scene.history, first_diagram_step)?.render_as_text(display)
         }
         ExportView::Screen => widgets::render_screen(app, display, size),
-    };
-    // A page with only text has an empty figure. That is allowed only within an animation.
-    if args.end_step.is_none() && widgets::buffer_to_string(&figure).is_empty() {
-        return Err(ExportError::EmptyFigure);
-    }
-    Ok(figure)
+    })
 }
 
 fn screen_scene(app: &App) -> Scene<'_> {

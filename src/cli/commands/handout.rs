@@ -11,12 +11,10 @@ use crate::cli::file_io::CliError;
 use crate::cli::{file_io, load};
 use crate::engine::narration::describe_upcoming_action;
 use crate::engine::protocol::{OnDuplicateRequest, ProtocolOptions};
-use crate::engine::sim::{Notation, Step};
-use crate::engine::syntax::{Paragraph, SpanStyle, parse_markdown, strip_markdown};
+use crate::engine::sim::{ActionKind, Notation, Step};
+use crate::engine::syntax::{PagePanel, Paragraph, SpanStyle, parse_markdown};
 use crate::engine::wording::format_count;
-use crate::lesson::{
-    FrameKind, LessonFrame, Task, pseudocode_with_lesson_links, split_page_suffix,
-};
+use crate::lesson::{FrameKind, LessonFrame, Task, pseudocode_with_lesson_links};
 use crate::tui::app::Session;
 use crate::tui::scene::Scene;
 use crate::tui::widgets;
@@ -61,7 +59,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 }
 
 fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
-    let (mut session, _) = load::load_run_or_lesson(name)?;
+    let mut session = load::load_run_or_lesson(name)?;
     // Only a lesson's session has a guide, which holds the frames.
     let Some(frames) = session.guide().map(|guide| guide.frames().to_vec()) else {
         let file = file_io::quote_path_for_shell(name.as_ref());
@@ -69,10 +67,6 @@ fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
             format!("{name} is a run, not a lesson; open it with `paxoscope sandbox {file}`");
         return Err(CliError::Usage(message));
     };
-    if let (lesson, Some(page)) = split_page_suffix(name) {
-        let message = format!("a handout has all pages of `{lesson}`; leave out `/{page}`");
-        return Err(CliError::Usage(message));
-    }
     Ok(render_lesson_html(&mut session, &frames, audience))
 }
 

@@ -20,7 +20,6 @@ use crate::cli::storage::Storage;
 use crate::cli::terminal;
 use crate::cli::{file_io, load, plain, storage};
 use crate::engine::syntax::{Lesson, Scenario, is_lesson_source};
-use crate::lesson::split_page_suffix;
 use crate::tui::app::{App, ContentLibrary, Effect, Session};
 
 /// Runs the app until the user quits. Without a `session`, it starts on the home screen.
@@ -249,7 +248,7 @@ pub(crate) fn run_sandbox(args: &SandboxArgs, flags: &DisplayFlags) -> Result<Ex
 pub(crate) struct LessonArgs {
     /// Lesson to open; add /5 to start at page 5. Omit it to list the lessons and your results
     #[arg(value_name = "ID|FILE")]
-    pub(crate) name: Option<String>,
+    name: Option<String>,
 }
 
 #[derive(clap::Args, Debug)]
@@ -259,14 +258,14 @@ pub(crate) struct SlidesArgs {
     start: String,
     /// Show speaker notes for the slides or the lesson in another window
     #[arg(long, conflicts_with = "start")]
-    pub(crate) notes: bool,
+    notes: bool,
 }
 
 pub(crate) fn run_lesson(args: &LessonArgs, flags: &DisplayFlags) -> Result<ExitCode, CliError> {
     let Some(name) = &args.name else {
         return list_lessons();
     };
-    let (id, page) = split_page_suffix(name);
+    let (id, page) = load::split_name_and_page(name);
     open_lesson(id, page, flags)
 }
 
@@ -277,7 +276,7 @@ pub(crate) fn run_slides(args: &SlidesArgs, flags: &DisplayFlags) -> Result<Exit
     if let Ok(slide) = args.start.parse() {
         return open_lesson("slides", Some(slide), flags);
     }
-    let (deck, slide) = split_page_suffix(&args.start);
+    let (deck, slide) = load::split_name_and_page(&args.start);
     open_lesson(deck, slide.or(Some(1)), flags)
 }
 

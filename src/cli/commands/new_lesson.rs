@@ -1,4 +1,4 @@
-//! `paxoscope new-lesson`: creates a lesson file from a template, a built-in lesson or a run.
+//! `paxoscope new-lesson`: creates a lesson file from a template, another lesson or a run.
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -6,14 +6,13 @@ use std::process::ExitCode;
 use itertools::Itertools;
 
 use super::check::{LESSON_TEMPLATE, check_lesson_fits_screen};
-use crate::cli::file_io::{CliError, FileKind, print_to_stderr, write_new_file};
-use crate::cli::{file_io, storage};
-use crate::engine::syntax::{Scenario, is_lesson_source};
-use crate::engine::timeline::run_from_scenario;
-use crate::lesson::{Recording, built_in_sources, parse_and_validate};
-use crate::tui::app::DEFAULT_RUN_TITLE;
+use crate::cli::file_io::{CliError, print_to_stderr, write_new_file};
+use crate::cli::{file_io, load, storage};
+use crate::engine::syntax::{FieldPath, Lesson};
+use crate::lesson::{Recording, parse_and_validate};
+use crate::tui::app::{DEFAULT_RUN_TITLE, Session};
 
-/// The id in the template. It is also the name of a lesson that is written to standard output.
+/// The name of a lesson that is written to standard output.
 const DEFAULT_NAME: &str = "my-lesson";
 /// Keeps a lesson's id short, because users type it.
 const MAX_FILE_NAME_CHARS_IN_ID: usize = 20;
@@ -22,10 +21,10 @@ const MAX_FILE_NAME_CHARS_IN_ID: usize = 20;
 pub(crate) struct Args {
     /// File to create, or `-` for standard output (never overwrites)
     file: PathBuf,
-    /// Saved run to make a lesson of, with a page per caption or else per milestone;
-    /// or a built-in lesson to copy, such as `slides` [default: a commented template]
+    /// Saved run to make a lesson of, with pages for its captions and milestones;
+    /// or a lesson to copy, such as `slides` [default: a commented template]
     #[arg(long, value_name = "RUN.ron|LESSON", verbatim_doc_comment)]
-    from: Option<PathBuf>,
+    from: Option<String>,
 }
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
@@ -35,11 +34,15 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     };
     let id = new_lesson_id(&name);
     let text = match &args.from {
-        None => replace_id(LESSON_TEMPLATE, DEFAULT_NAME, &id),
-        Some(from) => match built_in_sources().iter().find(|source| from == Path::new(source.id)) {
-            Some(source) => replace_id(source.text, source.id, &id),
-            None => lesson_from_run(from, &id, &name)?,
-        },
+        None => copy_with_id(&Lesson::parse("the template", LESSON_TEMPLATE)?, &id),
+        Some(from) => {
+            let session = load::load_run_or_lesson(from)?;
+            // Only a lesson's session has a guide.
+            match session.guide() {
+                Some(guide) => copy_with_id(&guide.frame().lesson, &id),
+                None => lesson_from_run(&session, from, &id, &name)?,
+            }
+        }
     };
     write_new_file(&args.file, &text)?;
     if !file_io::is_stdio(&args.file) {
@@ -61,33 +64,33 @@ fn new_lesson_id(name: &str) -> String {
     format!("{prefix}-{:06x}", storage::random_number() & 0xff_ffff)
 }
 
-fn replace_id(source: &str, old: &str, new: &str) -> String {
-    source.replacen(&format!("id: {old:?}"), &format!("id: {new:?}"), 1)
+/// Returns the source of `lesson`, with `id` in place of its own.
+fn copy_with_id(lesson: &Lesson, id: &str) -> String {
+    let source = lesson.source();
+    // A title or a comment may quote the id too, so the search starts at the field.
+    let field = FieldPath::ROOT.join_field("id").position_in(source);
+    let offset = field.map_or(0, |position| position.byte_offset_in(source));
+    let (before, rest) = source.split_at(offset);
+    before.to_owned() + &rest.replacen(&format!("{:?}", lesson.id), &format!("{id:?}"), 1)
 }
 
-/// Returns a lesson made from the saved run at `path`. Warns if a page's text is too long.
-fn lesson_from_run(path: &Path, id: &str, default_title: &str) -> Result<String, CliError> {
-    let name = file_io::display_path(path);
-    let refuse =
-        |reason: &str| CliError::Usage(format!("can't make a lesson from {name}: {reason}"));
-    if !path.exists() && !file_io::is_stdio(path) {
-        return Err(refuse(
-            "expected a saved run, such as run.ron, or a built-in lesson, such as `slides`",
-        ));
-    }
-    let text = file_io::read_text_of_kind(path, &[FileKind::Lesson, FileKind::Run])?;
-    if is_lesson_source(&text) {
-        return Err(refuse("it is a lesson already, so you can simply copy the file"));
-    }
-    let scenario = Scenario::parse(&name, &text)?;
-    let run = run_from_scenario(&scenario).map_err(|error| error.to_file_error(&name, &text))?;
-    let title = match scenario.title.as_str() {
-        "" | DEFAULT_RUN_TITLE => default_title,
-        title => title,
+/// Returns a lesson made from the run in `session`, which was loaded from `file`. Warns if a page's
+/// text is too long.
+fn lesson_from_run(
+    session: &Session,
+    file: &str,
+    id: &str,
+    default_title: &str,
+) -> Result<String, CliError> {
+    let title = match session.free_play().map(|play| play.title()) {
+        None | Some("" | DEFAULT_RUN_TITLE) => default_title,
+        Some(title) => title,
     };
-    let source = Recording { id, title, run: &run }.to_lesson_source();
-    let (lesson, _) =
-        parse_and_validate("the lesson", &source).map_err(|errors| refuse(&errors[0].message))?;
+    let source = Recording { id, title, run: session.run() }.to_lesson_source();
+    let (lesson, _) = parse_and_validate("the lesson", &source).map_err(|errors| {
+        let name = file_io::display_path(Path::new(file));
+        CliError::Usage(format!("can't make a lesson from {name}: {}", errors[0].message))
+    })?;
     if let Err(error) = check_lesson_fits_screen(lesson) {
         print_to_stderr(&format!("warning: {}", error.message));
     }

@@ -187,6 +187,14 @@ impl TextPosition {
         let last_line = before.rsplit('\n').next().unwrap_or_default();
         Self { line: before.matches('\n').count() + 1, column: last_line.chars().count() + 1 }
     }
+
+    /// Returns the byte offset of this position in `text`, or its length if `text` ends earlier.
+    pub fn byte_offset_in(self, text: &str) -> usize {
+        let earlier_lines = text.split_inclusive('\n').take(self.line.saturating_sub(1));
+        let start: usize = earlier_lines.map(str::len).sum();
+        let earlier_chars = text[start..].chars().take(self.column.saturating_sub(1));
+        start + earlier_chars.map(char::len_utf8).sum::<usize>()
+    }
 }
 
 impl From<ron::error::Position> for TextPosition {

@@ -218,7 +218,7 @@ impl Session {
         }
     }
 
-    pub(super) fn free_play(&self) -> Option<&FreePlay> {
+    pub(crate) fn free_play(&self) -> Option<&FreePlay> {
         match &self.mode {
             Mode::FreePlay(play) => Some(play),
             Mode::Guided(_) => None,
