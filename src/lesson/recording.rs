@@ -1,7 +1,7 @@
 //! Writes a recorded run as a lesson file.
 //!
-//! Each caption, a text that the user attached to a step, becomes a page. A run without captions
-//! gets a page for each [`Milestone`], such as an election or a decision.
+//! Each caption, a text that the user attached to a step, becomes a page. The steps after the last
+//! caption get a page for each [`Milestone`], such as an election or a decision.
 
 use std::collections::BTreeSet;
 
@@ -28,8 +28,10 @@ const ALWAYS_SHOWN_ITEMS: &str = r#""leaders.active", "leaders.ballot_num", "lea
 const SPOILER_ITEMS: &str = r#""chosen", "status""#;
 /// Added to `shows` if the page's last step involves a replica.
 const REPLICA_ITEMS: &str = r#""replicas.proposals", "replicas.log""#;
+/// Added to `shows` if the page's last step violates an invariant, so that the page says which one.
+const VIOLATION_ITEMS: &str = r#""details""#;
 
-/// Maximum number of milestones that get a page, in a run without captions.
+/// Maximum number of milestones that get a page, after the last caption.
 const MAX_MILESTONES: usize = 15;
 
 /// Leaves room in the header of an 80-column screen for the page number.
@@ -48,9 +50,9 @@ pub struct Recording<'a> {
 impl Recording<'_> {
     /// Returns the text of a lesson file.
     ///
-    /// Pages are made for the captions of all branches. Without captions, they are made for the
-    /// milestones and the last step of the current branch. Timestamps are dropped. With hundreds of
-    /// captions, or dozens late in a very long run, the lesson exceeds the size limits.
+    /// Pages are made for the captions of all branches, and then for the later milestones and the
+    /// last step of the current branch. Timestamps are dropped. With hundreds of captions, or
+    /// dozens late in a very long run, the lesson exceeds the size limits.
     pub fn to_lesson_source(&self) -> String {
         let (id, title) = (self.id, strip_markdown(self.title));
         let mut text =
@@ -72,14 +74,12 @@ impl Recording<'_> {
 
     /// Returns the nodes of the run's tree at which the pages end, in order.
     fn page_end_nodes(&self) -> Vec<NodeId> {
-        let captioned: Vec<_> = self.run.captioned_nodes().collect();
-        if !captioned.is_empty() {
-            return captioned;
-        }
-        let mut at_end = self.run.clone();
+        let mut nodes: Vec<_> = self.run.captioned_nodes().collect();
+        let mut at_end = self.run.with_only_replayed_steps_ahead();
         at_end.jump_to_end();
         let mut milestones: Vec<_> = at_end
             .past_steps_newest_first()
+            .take_while(|(node, _)| !nodes.contains(node))
             .filter_map(|(node, step)| Some((node, Milestone::of(step)?)))
             .collect();
         milestones.reverse();
@@ -89,9 +89,10 @@ impl Recording<'_> {
             milestones.dedup_by(|(_, next), (_, first)| is_decision(*next) && is_decision(*first));
             milestones.truncate(MAX_MILESTONES);
         }
-        let mut nodes: Vec<_> = milestones.into_iter().map(|(node, _)| node).collect();
-        nodes.push(at_end.current_node_id());
-        nodes.dedup();
+        nodes.extend(milestones.into_iter().map(|(node, _)| node));
+        if !nodes.contains(&at_end.current_node_id()) {
+            nodes.push(at_end.current_node_id());
+        }
         nodes
     }
 
@@ -123,7 +124,11 @@ impl Recording<'_> {
         let mut items = vec![ALWAYS_SHOWN_ITEMS];
         items.extend(shows_replicas.then_some(REPLICA_ITEMS));
         let items = items.join(", ");
-        let shows_override = shows_replicas.then(|| format!("shows: [{items}, {SPOILER_ITEMS}]"));
+        let shows_override = if last_step.is_some_and(violates_invariant) {
+            Some(format!("shows: [{items}, {SPOILER_ITEMS}, {VIOLATION_ITEMS}]"))
+        } else {
+            shows_replicas.then(|| format!("shows: [{items}, {SPOILER_ITEMS}]"))
+        };
 
         let actions = self.action_fields(steps, previous_steps);
         let Some(question) = caption.and_then(first_question) else {
@@ -212,6 +217,10 @@ fn unique_title(name: &str, taken: &mut BTreeSet<String>) -> String {
 fn involves_replica(step: &Step) -> bool {
     let is_request = matches!(step.action, Action::Submit(..) | Action::Resubmit(..));
     is_request || step.before.world.replicas() != step.after.world.replicas()
+}
+
+fn violates_invariant(step: &Step) -> bool {
+    !step.after.monitor.new_violations().is_empty()
 }
 
 fn format_action_list(steps: &[&Step]) -> String {

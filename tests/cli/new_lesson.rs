@@ -163,6 +163,39 @@ fn run_without_captions_gets_a_page_per_milestone() {
 }
 
 #[test]
+fn steps_after_the_last_caption_get_a_page_per_milestone() {
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press(">").enter("C", "L0 is in charge.");
+    let end = tui.press("> space").world().clone();
+    tui.press("c L 0 left");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
+    let titles: Vec<_> = lesson.pages.iter().map(|page| page.title.as_str()).collect();
+    assert_eq!(titles.len(), 3, "{titles:?}");
+    assert_eq!(titles[1], "A is decided for slot 1");
+    assert_eq!(Tui::lesson(&lesson).press("space space").world(), &end, "the crash was undone");
+}
+
+#[test]
+fn page_with_a_violation_names_the_invariant() {
+    let run = r#"(format: 1, options: (bugs: [scout_quorum1]),
+        actions: ["elect L0", "deliver L0>A0", "deliver A0>L0"])"#;
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), run));
+    Tui::lesson(&lesson).shows("needs a quorum of 2");
+}
+
+#[test]
+fn own_lesson_is_copied_with_a_new_id() {
+    let dir = tempdir().unwrap();
+    let lessons = dir.path().join(".data/paxoscope/lessons");
+    fs::create_dir_all(&lessons).unwrap();
+    let own = r#"Lesson(format: 1, title: "quiz", id:"quiz", pages: [Page(title: "One")])"#;
+    fs::write(lessons.join("own.ron"), own).unwrap();
+    let copy = parse(&paxoscope(dir.path(), &["new-lesson", "-", "--from", "quiz"]));
+    assert!(copy.id.starts_with("my-lesson-"), "{}", copy.id);
+    assert_eq!(copy.title.as_str(), "quiz");
+}
+
+#[test]
 fn takeover_without_captions_is_narrated_once_and_its_setup_gets_no_page() {
     let saved = Tui::sandbox(Cluster::default()).press("v").saved();
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &saved));
@@ -199,10 +232,8 @@ fn assert_random_runs_make_valid_lessons(count: u64) {
         let output = make_lesson(dir.path(), &scenario_from_run(&run, "Random").to_ron());
         let frames = lesson_frames(&parse(&output)).unwrap();
         let captioned: Vec<_> = run.captioned_nodes().collect();
-        if captioned.is_empty() {
-            run.jump_to_end();
-            assert_eq!(frames.last().unwrap().run.world(), run.world(), "seed {seed}");
-        }
+        run.jump_to_end();
+        assert!(frames.iter().any(|frame| frame.run.world() == run.world()), "seed {seed}");
         for node in captioned {
             run.jump(node);
             let frame = frames.iter().find(|frame| Some(frame.text.as_str()) == run.caption());
