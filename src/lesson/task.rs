@@ -85,6 +85,11 @@ impl Task {
         self.spec.check_kind_allowed(kind, &self.action_kinds_so_far(run)).is_ok()
     }
 
+    /// Returns each kind of action that the task allows, and how often if that is limited.
+    pub fn allowed_kinds_and_limits(&self) -> impl Iterator<Item = (ActionKind, Option<usize>)> {
+        self.spec.allow.iter().map(|&kind| (kind, self.spec.limit(kind)))
+    }
+
     /// Returns the reason to refuse something that no task allows, such as autoplay or a caption.
     /// It lists the kinds of action that this task does allow.
     pub fn refusal_of_other_moves(&self) -> ActionNotAllowed {

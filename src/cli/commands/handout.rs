@@ -2,6 +2,7 @@
 //!
 //! A lesson's page has one or more *frames*: what it shows between two key presses.
 
+use std::ops::Range;
 use std::process::ExitCode;
 
 use html_escape::encode_text;
@@ -30,7 +31,7 @@ pub(crate) struct Args {
     /// Lesson id or file to print as HTML, with answers and speaker notes
     #[arg(value_name = "LESSON", required = true)]
     name: Option<String>,
-    /// Omit notes, solutions, and what follows a question on its page
+    /// Omit speaker notes, and what follows a quiz question or a task on its page
     #[arg(long)]
     no_answers: bool,
     #[command(subcommand)]
@@ -85,12 +86,14 @@ fn pseudocode_handout() -> String {
 pub(super) enum Audience {
     /// Gets everything, including speaker notes and the number of key presses needed to reach each page.
     Lecturer,
-    /// Gets each page up to its first question or task.
+    /// Gets no speaker notes. A page with a multiple-choice question or a task ends there.
     Student,
 }
 
 /// What fits across a sheet of paper.
 const MAX_DIAGRAM_COLUMNS: u16 = 80;
+/// What fits on a sheet of paper below a heading and a text.
+const MAX_SEQUENCE_DIAGRAM_ROWS: u16 = 50;
 
 const STYLE: &str = "\
 body { max-width: 46em; margin: 2em auto; padding: 0 1em; font: 11pt/1.4 sans-serif }
@@ -98,15 +101,16 @@ h2 { margin-top: 2em; break-after: avoid } h2 small { font-weight: normal }
 pre { font: 9pt/1.16 'DejaVu Sans Mono', Menlo, Consolas, monospace; break-inside: avoid; overflow-x: auto }
 blockquote { margin: 0; padding-left: 1em; border-left: 3px solid #888 }
 li { margin: .2em 0 }
-section { break-inside: avoid }";
+section { break-inside: avoid }
+@media print { body { margin: 0 auto; font-size: 10pt } h2 { margin-top: 1.2em } pre { font-size: 8pt } }";
 
 /// Returns the whole lesson as an HTML document. `frames` are those of `session`.
 fn render_lesson_html(session: &mut Session, frames: &[LessonFrame], audience: Audience) -> String {
     let mut body = lesson_heading_html(&frames[0]);
     let mut first_frame_index = 0;
     for page_frames in frames.chunk_by(|frame, next| frame.page == next.page) {
-        body += &headings_and_notes_html(&page_frames[0], &frames[..first_frame_index], audience);
-        body += &page_body_html(session, page_frames, first_frame_index, audience);
+        let page = first_frame_index..first_frame_index + page_frames.len();
+        body += &page_html(session, frames, page, audience);
         first_frame_index += page_frames.len();
     }
     let title = encode_text(&*frames[0].lesson.title);
@@ -152,45 +156,45 @@ fn headings_and_notes_html(
     html
 }
 
-/// Returns the HTML for one page, omitting text and diagrams that repeat the previous frame.
-/// `first_frame_index` counts from the start of the lesson.
-fn page_body_html(
+/// Returns the HTML for the frames at the indices `page`, omitting text and diagrams that repeat
+/// the previous frame.
+fn page_html(
     session: &mut Session,
-    page_frames: &[LessonFrame],
-    first_frame_index: usize,
+    frames: &[LessonFrame],
+    page: Range<usize>,
     audience: Audience,
 ) -> String {
+    let first_frame = &frames[page.start];
+    let mut heading = Some(headings_and_notes_html(first_frame, &frames[..page.start], audience));
     let mut html = String::new();
     let (mut last_text, mut last_diagram) = ("", String::new());
-    for (index, frame) in page_frames.iter().enumerate() {
-        session.seek(first_frame_index + index);
-        // A section is printed on one sheet, so that a question stays with its diagram.
+    for index in page {
+        let (frame, next) = (&frames[index], frames.get(index + 1));
+        session.seek(index);
+        // A section is printed on one sheet, which keeps a heading, a text and a diagram together.
         html += "<section>\n";
+        html.extend(heading.take());
         // The frame with an answer repeats the question, with which the previous text ends.
         if !last_text.ends_with(&frame.text) {
             html += &markdown_to_block_html(&frame.text);
             last_text = &frame.text;
         }
-        if let Some((_, limit)) =
-            frame.task().and_then(|task| task.deliveries_left_and_limit(&frame.run))
-        {
-            html += &format!("<p>Deliveries allowed: {limit}</p>\n");
-        }
-        let diagram = diagram_text(&Scene::of(&session.scene_input()));
+        html.extend(frame.task().map(allowed_actions_html));
+        let diagram = diagram_text(&Scene::of(&session.scene_input()), frame, next);
         if !diagram.trim().is_empty() && diagram != last_diagram {
             html += &preformatted_html(&diagram);
             last_diagram = diagram;
         }
         html += &choice_list_html(frame);
         html += "</section>\n";
-        if audience == Audience::Student && poses_question(frame) {
+        if audience == Audience::Student && frame.is_exercise() {
             break;
         }
-        if let (Some(task), Some(solved)) = (frame.task(), page_frames.get(index + 1)) {
+        if let (Some(task), Some(solved)) = (frame.task(), next) {
             html += &hints_and_solution_html(task, solved);
         }
     }
-    if page_frames[0].page_spec().lists_pseudocode {
+    if first_frame.page_spec().lists_pseudocode {
         let options = &session.run().world().context().options;
         html += "<p>The pseudocode, with the lesson that explains each line:</p>\n";
         html += &preformatted_html(&pseudocode_with_lesson_titles(options, "", "  "));
@@ -202,10 +206,15 @@ fn preformatted_html(text: &str) -> String {
     format!("<pre>\n{}</pre>\n", encode_text(text))
 }
 
-/// Returns `true` if `frame` poses a question or a task. A slide asks its question in the text, and
-/// may answer it in the next frame.
-fn poses_question(frame: &LessonFrame) -> bool {
-    frame.is_exercise() || strip_markdown(&frame.text).ends_with('?')
+fn allowed_actions_html(task: &Task) -> String {
+    let describe = |(kind, limit): (ActionKind, Option<usize>)| match limit {
+        Some(limit) => format!("<code>{kind}</code> (at most {limit})"),
+        None => format!("<code>{kind}</code>"),
+    };
+    format!(
+        "<p>Allowed actions: {}</p>\n",
+        task.allowed_kinds_and_limits().map(describe).join(", ")
+    )
 }
 
 /// Returns the hints of `task`, and the steps that lead to `solved`, the frame after it.
@@ -237,17 +246,53 @@ fn choice_list_html(frame: &LessonFrame) -> String {
     format!("<ol>\n{items}</ol>\n")
 }
 
-/// Draws the cluster, the grid of the acceptors' votes and the narration of `scene` as text.
-fn diagram_text(scene: &Scene<'_>) -> String {
+/// Draws the cluster or the sequence diagram, the grid of the acceptors' votes and the narration of
+/// `scene`, which shows `frame`, as text. A sequence diagram is left out if `next` extends it.
+fn diagram_text(scene: &Scene<'_>, frame: &LessonFrame, next: Option<&LessonFrame>) -> String {
     let display = DisplayOptions::default();
-    let cluster = widgets::render_cluster_to_fit(scene, display, MAX_DIAGRAM_COLUMNS);
-    let figures = chain([cluster], widgets::render_vote_grid(scene, display));
+    let main_figure = if !shows_only_sequence_diagram(frame) {
+        let cluster = widgets::render_cluster_to_fit(scene, display, MAX_DIAGRAM_COLUMNS);
+        Some(widgets::buffer_to_string(&cluster))
+    } else if next.is_some_and(|next| is_sequence_diagram_extended(frame, next)) {
+        None
+    } else {
+        Some(sequence_diagram_text(scene))
+    };
+    let votes =
+        widgets::render_vote_grid(scene, display).map(|grid| widgets::buffer_to_string(&grid));
     let narration = scene.narration.iter().filter(|line| scene.narration_style.shows(line));
     let narration = narration.map(|line| {
         let text = line.text.replace(Notation::is_mark, "");
         widgets::wrap_with_hanging_indent(&text, MAX_DIAGRAM_COLUMNS, "").join("\n")
     });
-    chain(figures.map(|figure| widgets::buffer_to_string(&figure)), narration).join("\n\n")
+    chain!(main_figure, votes, narration).join("\n\n")
+}
+
+fn shows_only_sequence_diagram(frame: &LessonFrame) -> bool {
+    frame.panels == [PagePanel::Sequence]
+}
+
+/// Returns `true` if the sequence diagram of `next` has all the steps of that of `frame`. A
+/// question or a task is about its own diagram, so that never counts as extended.
+fn is_sequence_diagram_extended(frame: &LessonFrame, next: &LessonFrame) -> bool {
+    let processes = || frame.run.world().cluster().processes();
+    matches!(frame.kind, FrameKind::Read)
+        && shows_only_sequence_diagram(next)
+        && next.run.setup() == frame.run.setup()
+        && next.run.actions().starts_with(&frame.run.actions())
+        && next.first_step_of_page <= frame.first_step_of_page
+        && next.view.hidden_messages == frame.view.hidden_messages
+        && processes().all(|id| next.view.shows_process(id) == frame.view.shows_process(id))
+}
+
+/// Draws the sequence diagram of `scene`, without the empty lifelines below its last arrow.
+fn sequence_diagram_text(scene: &Scene<'_>) -> String {
+    let size = (MAX_DIAGRAM_COLUMNS, MAX_SEQUENCE_DIAGRAM_ROWS);
+    let diagram = widgets::render_cluster(scene, DisplayOptions::default(), size);
+    let text = widgets::buffer_to_string(&diagram);
+    let mut rows = text.lines().collect_vec();
+    while rows.pop_if(|row| row.chars().all(|char| matches!(char, ' ' | '│'))).is_some() {}
+    rows.join("\n")
 }
 
 /// Returns the pseudocode, with the title of the relevant lesson next to each line.
