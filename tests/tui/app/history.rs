@@ -549,7 +549,15 @@ fn assert_subcommands_read(file: &str, run: &RunTree) {
     let refuses_timing = simulated.err.contains("has its timing already");
     assert_eq!(refuses_timing, at_end.clock().is_some(), "{simulated:?}\n{file}");
     let simulated = pipe(file, &format!("simulate - --seconds {seconds}"));
-    assert!(simulated.out.contains("Invariants"), "{simulated:?}\n{file}");
+    let verdict = simulated.out.lines().find_map(|line| line.strip_prefix("Invariants"));
+    let is_safe = verdict.unwrap_or_else(|| panic!("{simulated:?}\n{file}")).trim() == "hold";
+    assert_eq!(is_safe, simulated.code == Some(0), "{simulated:?}\n{file}");
+
+    // The simulation goes on from the run's end, so it inherits any violation.
+    let mut replayed = run.with_only_replayed_steps_ahead();
+    replayed.jump_to_end();
+    let was_safe = replayed.state().monitor.ever_violated_invariants().is_empty();
+    assert!(was_safe || !is_safe, "{simulated:?}\n{file}");
 }
 
 proptest! {
