@@ -11,7 +11,7 @@
 use std::collections::BTreeSet;
 
 use super::{HideableConcept, ViewOptions};
-use crate::engine::protocol::{AcceptorId, CommandId, PValue, Replica, Slot};
+use crate::engine::protocol::{AcceptorId, Bug, CommandId, PValue, ProtocolOptions, Replica, Slot};
 use crate::engine::sim::State;
 
 /// The pvalues of one slot, each with the acceptors that have ever accepted it.
@@ -121,7 +121,9 @@ impl LogGrid {
         let chosen_in = |slot: &Slot| {
             state.history().chosen_commands_in_slot(*slot).map(|(command, _)| command).collect()
         };
-        let row_of = |replica| slots.iter().map(|slot| replica_log_cell(replica, *slot)).collect();
+        let options = &state.world.context().options;
+        let row_of =
+            |replica| slots.iter().map(|slot| replica_log_cell(replica, *slot, options)).collect();
         Self {
             chosen: slots.iter().map(chosen_in).collect(),
             rows: state.world.replicas().iter().map(|replica| row_of(&replica.state)).collect(),
@@ -146,16 +148,20 @@ impl LogGrid {
     }
 }
 
-fn replica_log_cell(replica: &Replica, slot: Slot) -> LogCell {
+fn replica_log_cell(replica: &Replica, slot: Slot, options: &ProtocolOptions) -> LogCell {
     // A replica performs a decision as soon as it knows the decisions of all earlier slots. If it
     // knows them and `slot_out` has still not passed `slot`, a crash must have reset `slot_out`.
     let has_no_gap = || {
         (replica.slot_out.0..slot.0).all(|earlier| replica.decisions.contains_key(&Slot(earlier)))
     };
-    // With the bug `NoDedup`, a replica performs the duplicate too.
+    // With the bug `NoDedup`, a replica performs the duplicate too. The bug may have been injected
+    // after this slot, so ask the log.
+    let is_performed_twice = |command| {
+        options.has_bug(Bug::NoDedup)
+            && replica.log.iter().filter(|&&performed| performed == command).count() > 1
+    };
     let is_skipped = |command| {
-        replica.earlier_slot_deciding(slot, command).is_some()
-            && replica.log.iter().filter(|&&performed| performed == command).count() < 2
+        replica.earlier_slot_deciding(slot, command).is_some() && !is_performed_twice(command)
     };
     match (replica.decisions.get(&slot), replica.proposals.get(&slot)) {
         (Some(command), _) if slot < replica.slot_out && is_skipped(*command) => {

@@ -276,6 +276,11 @@ fn log_marks_a_slot_as_skipped_only_if_the_replica_skipped_it() {
     sandbox_after(decide_twice).resize(120, 32).shows("-A- = skipped");
     let mut tui = sandbox_after(&format!("option bugs +no_dedup; {decide_twice}"));
     tui.resize(120, 32).shows("log: [A, A]").does_not_show("-A-");
+
+    // R0 performs slot 1 again after the restart, and still skips slot 2.
+    let mut tui = sandbox_after(&format!("option stable -replica.slot_out; {decide_twice}"));
+    let screen = tui.apply("restart R0; put k w; deliver all").resize(120, 32).text();
+    assert!(screen.lines().any(|row| row.contains("R0 ") && row.contains("-A-")), "{screen}");
 }
 
 #[test]
