@@ -12,7 +12,7 @@
 //! p1b(0.0, []) from A0 to L0, sent in step 3
 //! ```
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use ratatui::buffer::Buffer;
@@ -24,7 +24,9 @@ use super::in_panel::{
     StepMargin, caption_of_steps, is_involved_in_steps, lifeline_spacing_beside_captions,
     message_line, step_number_span,
 };
-use super::lifelines::{DiagramEntry, Lifelines, arrow_style, delivered_or_dropped_message};
+use super::lifelines::{
+    DiagramEntry, Lifelines, SendingTimes, arrow_style, delivered_or_dropped_message,
+};
 use crate::engine::narration::join_with_and;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step};
@@ -231,49 +233,23 @@ struct SendingSteps<'a> {
 }
 
 impl<'a> SendingSteps<'a> {
-    /// Scans the run up to its current step. Assumes that copies of a message arrive in order.
+    /// Scans the run up to its current step.
     fn new(history: &RunHistory<'a>) -> Self {
         let run = history.run;
-        let mut sending_steps_of_copies: BTreeMap<&Envelope, VecDeque<u32>> = BTreeMap::new();
         let initial = run.step_at(1).map_or(run.world(), |step| &step.before.world);
-        for envelope in initial.network().all_copies() {
-            sending_steps_of_copies.entry(envelope).or_default().push_back(0);
-        }
+        let mut sending_steps = SendingTimes::new(initial, 0);
         let mut by_arrival_step = BTreeMap::new();
         let steps =
             (1..=run.step_number()).filter_map(|number| Some((number, run.step_at(number)?)));
         for (number, step) in steps {
-            match step.action.class() {
-                ActionClass::Delivery(envelope) | ActionClass::Loss(envelope) => {
-                    let oldest = sending_steps_of_copies.entry(envelope).or_default().pop_front();
-                    by_arrival_step.extend(oldest.map(|oldest| (number, oldest)));
-                }
-                ActionClass::Duplication(envelope) => {
-                    let queue = sending_steps_of_copies.entry(envelope).or_default();
-                    queue.push_front(queue.front().copied().unwrap_or_default());
-                }
-                // A crash loses the messages between the processes of that machine.
-                ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
-                    sending_steps_of_copies.retain(|envelope, _| {
-                        !(machine.hosts(envelope.from) && machine.hosts(envelope.to))
-                    });
-                }
-                ActionClass::ProcessInitiative(_)
-                | ActionClass::Retransmission(_)
-                | ActionClass::Ping(_)
-                | ActionClass::LinkCut
-                | ActionClass::Slowdown(_)
-                | ActionClass::NetworkRepair
-                | ActionClass::OptionChangeOrWait => {}
-            }
-            for envelope in step.messages_put_in_flight() {
-                sending_steps_of_copies.entry(envelope).or_default().push_back(number);
-            }
+            let sent = delivered_or_dropped_message(step)
+                .and_then(|envelope| sending_steps.of_oldest_copy(envelope));
+            by_arrival_step.extend(sent.map(|sent| (number, sent)));
+            sending_steps.record(step, number);
         }
-        let in_flight = sending_steps_of_copies
-            .into_iter()
-            .filter(|(envelope, _)| history.view.shows_message(envelope))
-            .flat_map(|(envelope, queue)| queue.into_iter().map(move |sent| (sent, envelope)));
+        let in_flight = sending_steps
+            .into_copies()
+            .filter(|(_, envelope)| history.view.shows_message(envelope));
         Self { by_arrival_step, in_flight: in_flight.collect() }
     }
 }

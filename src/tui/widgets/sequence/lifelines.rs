@@ -218,29 +218,31 @@ const LOSS_MARK: StyledSymbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
 /// row.
 type StepRow = Option<usize>;
 
-/// The row that sent each copy of each message in flight, oldest copy first.
-struct SendingRows<'a>(BTreeMap<&'a Envelope, VecDeque<StepRow>>);
+/// When each copy of each message in flight was sent, oldest copy first. `T` is a step's number or
+/// its row.
+pub(super) struct SendingTimes<'a, T>(BTreeMap<&'a Envelope, VecDeque<T>>);
 
-impl<'a> SendingRows<'a> {
-    /// Starts with the messages that are in flight in the `world` of the first row.
-    fn new(world: &'a World) -> Self {
+impl<'a, T: Copy> SendingTimes<'a, T> {
+    /// Starts with the messages that are in flight in `world`, as if they were sent at `time`.
+    pub(super) fn new(world: &'a World, time: T) -> Self {
         let messages = world.network().messages_with_copy_counts();
-        let rows = messages.map(|(envelope, count)| (envelope, (0..count).map(|_| None).collect()));
-        Self(rows.collect())
+        let times =
+            messages.map(|(envelope, count)| (envelope, (0..count).map(|_| time).collect()));
+        Self(times.collect())
     }
 
-    /// Returns `None` if `envelope` was sent in a step that the page hides.
-    fn of_oldest_copy(&self, envelope: &Envelope) -> Option<StepRow> {
+    /// Returns `None` if no recorded step has sent `envelope`, as when a page hides that step.
+    pub(super) fn of_oldest_copy(&self, envelope: &Envelope) -> Option<T> {
         self.0.get(envelope)?.front().copied()
     }
 
-    /// Records `step`, which is drawn in `row`. Assumes that copies of a message arrive in order.
-    fn record(&mut self, step: &'a Step, row: usize) {
-        if let Some(rows) = step.action.envelope().and_then(|envelope| self.0.get_mut(envelope)) {
+    /// Records `step`, which happens at `time`. Assumes that copies of a message arrive in order.
+    pub(super) fn record(&mut self, step: &'a Step, time: T) {
+        if let Some(times) = step.action.envelope().and_then(|envelope| self.0.get_mut(envelope)) {
             if delivered_or_dropped_message(step).is_some() {
-                rows.pop_front();
-            } else if let Some(&duplicated) = rows.front() {
-                rows.push_front(duplicated);
+                times.pop_front();
+            } else if let Some(&duplicated) = times.front() {
+                times.push_front(duplicated);
             }
         }
         // A crash loses the messages between the processes of that machine.
@@ -250,8 +252,14 @@ impl<'a> SendingRows<'a> {
             });
         }
         for envelope in step.messages_put_in_flight() {
-            self.0.entry(envelope).or_default().push_back(Some(row));
+            self.0.entry(envelope).or_default().push_back(time);
         }
+    }
+
+    /// Returns every copy in flight, with the time at which it was sent.
+    pub(super) fn into_copies(self) -> impl Iterator<Item = (T, &'a Envelope)> {
+        let messages = self.0.into_iter();
+        messages.flat_map(|(envelope, times)| times.into_iter().map(move |time| (time, envelope)))
     }
 }
 
@@ -308,7 +316,7 @@ impl<'a> Canvas<'a> {
         let Some(first_world) = worlds.first() else {
             return;
         };
-        let mut sending_rows = SendingRows::new(first_world);
+        let mut sending_rows = SendingTimes::<StepRow>::new(first_world, None);
         let mut last_action_rows = BTreeMap::new();
         for ((row, entry), world) in entries_with_start_rows(entries).zip(worlds) {
             let arrows = entry.messages().into_iter().filter_map(|envelope| {
@@ -327,7 +335,7 @@ impl<'a> Canvas<'a> {
             }
             let last_row = row + entry.height() - 1;
             for step in entry.steps() {
-                sending_rows.record(step, last_row);
+                sending_rows.record(step, Some(last_row));
                 last_action_rows
                     .extend(step.action.actors().into_iter().map(|actor| (actor, last_row)));
             }
