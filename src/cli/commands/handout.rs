@@ -92,8 +92,8 @@ pub(super) enum Audience {
 
 /// What fits across a sheet of paper.
 const MAX_DIAGRAM_COLUMNS: u16 = 80;
-/// What fits on a sheet of paper below a heading and a text.
-const MAX_SEQUENCE_DIAGRAM_ROWS: u16 = 50;
+/// About eight sheets of paper. A longer diagram loses its first steps.
+const MAX_SEQUENCE_DIAGRAM_ROWS: u16 = 600;
 
 const STYLE: &str = "\
 body { max-width: 46em; margin: 2em auto; padding: 0 1em; font: 11pt/1.4 sans-serif }
