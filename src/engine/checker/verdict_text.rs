@@ -132,7 +132,7 @@ impl VerdictWriter<'_> {
             };
             quorum.with_replies_where(may_have_voted).is_reached()
         };
-        let noun = quorum.noun();
+        let noun = if quorum.needs_bare_majority() { "majority" } else { "phase 2 quorum" };
         if !may_have_quorum_above(None) {
             return Some(format!("no {noun} has voted"));
         }

@@ -84,7 +84,10 @@ impl Worker {
             Ok(progress) => return Ok(Some(progress)),
             Err(error) => error.message,
         };
-        let reason = format!("Your earlier progress in this lesson can't be loaded ({error})");
+        let reason = format!(
+            "Your earlier progress in this lesson can't be loaded, because another version of \
+             Paxoscope saved it or it is damaged ({error})"
+        );
         self.move_to_backup(path, &reason)?;
         Ok(None)
     }
