@@ -535,9 +535,11 @@ fn assert_subcommands_read(file: &str, run: &RunTree) {
     };
     succeed(file, "check -");
     succeed(&succeed(file, "new-lesson - --from -"), "check -");
-    for view in ["cluster", "acceptors", "sequence", "screen"] {
+    for view in ["cluster", "acceptors", "screen"] {
         succeed(file, &format!("export - --view {view}"));
     }
+    let sequence = pipe(file, "export - --view sequence");
+    assert_eq!(sequence.code == Some(0), run.step_number() > 0, "{sequence:?}\n{file}");
     let votes = pipe(file, "export - --view votes");
     let has_votes = run.history().last_voted_slot().is_some();
     assert!(votes.code == Some(0) || !has_votes && votes.err.contains("no acceptor has voted"));

@@ -110,7 +110,9 @@ impl CommandLine {
             }
             LinePurpose::Submit(_) => vec![confirm("submit")],
             LinePurpose::Caption(_) => vec![confirm("caption")],
-            LinePurpose::Save { .. } => vec![confirm("save")],
+            LinePurpose::Save { .. } => {
+                vec![confirm("save").available_if(self.to_command().is_ok())]
+            }
         }
     }
 
