@@ -12,7 +12,7 @@ use itertools::Itertools;
 use paxoscope::engine::narration::{describe_upcoming_action, summarize_step};
 use paxoscope::engine::sim::{Action, Clock, Step};
 use paxoscope::engine::syntax::{Scenario, format_action};
-use paxoscope::engine::timeline::RunTree;
+use paxoscope::engine::timeline::{RunTree, run_from_scenario};
 use paxoscope::tui::app::{ClickTarget, Overlay, Session};
 use paxoscope::tui::scene::StatusLineTopic;
 use proptest::collection::vec;
@@ -544,7 +544,10 @@ fn assert_subcommands_read(file: &str, run: &RunTree) {
     let has_votes = run.history().last_voted_slot().is_some();
     assert!(votes.code == Some(0) || !has_votes && votes.err.contains("no acceptor has voted"));
 
-    let mut at_end = run.clone();
+    // Read the file, because timed mode that was turned on at a later step, but has taken no step
+    // yet, is not saved. Like Space, a simulation leaves out a change that was undone.
+    let saved = run_from_scenario(&Scenario::parse("saved", file).unwrap()).unwrap();
+    let mut at_end = saved.with_only_replayed_steps_ahead();
     at_end.jump_to_end();
     let seconds = at_end.clock().map_or(0, |clock| clock.now().as_secs()) + 1;
     let simulated = pipe(file, &format!("simulate - --seconds {seconds} --loss 10"));
@@ -556,9 +559,7 @@ fn assert_subcommands_read(file: &str, run: &RunTree) {
     assert_eq!(is_safe, simulated.code == Some(0), "{simulated:?}\n{file}");
 
     // The simulation goes on from the run's end, so it inherits any violation.
-    let mut replayed = run.with_only_replayed_steps_ahead();
-    replayed.jump_to_end();
-    let was_safe = replayed.state().monitor.ever_violated_invariants().is_empty();
+    let was_safe = at_end.state().monitor.ever_violated_invariants().is_empty();
     assert!(was_safe || !is_safe, "{simulated:?}\n{file}");
 }
 
