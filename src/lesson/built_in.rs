@@ -132,30 +132,3 @@ pub(super) fn is_line_of_pseudocode(name: &CodeLineName) -> bool {
         |listing: &&Listing| listing.lines.iter().any(|line| name.matches(listing, line));
     LISTINGS.iter().any(has_line)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_built_in_lesson_parses_and_is_named_after_its_file() {
-        for (source, lesson) in built_in_sources().iter().zip(built_in_lessons()) {
-            assert_eq!(lesson.id, source.id);
-        }
-    }
-
-    use crate::engine::syntax::LessonTrack;
-
-    #[test]
-    fn every_line_links_to_a_page_of_a_course_or_implementation_lesson() {
-        let is_heading = |text| LISTINGS.iter().any(|listing| listing.title == Some(text));
-        let has_valid_link = |line: &LinkedCodeLine| {
-            let track = line.page.and_then(|(lesson, _)| lesson.track);
-            matches!(track, Some(LessonTrack::Course | LessonTrack::Implement))
-        };
-        let mut broken = pseudocode_with_lesson_links(&ProtocolOptions::default());
-        broken.retain(|line| !is_heading(line.text) && !has_valid_link(line));
-        let texts: Vec<&str> = broken.iter().map(|line| line.text).collect();
-        assert!(texts.is_empty(), "no page `explains` {texts:#?}");
-    }
-}

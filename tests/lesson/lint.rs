@@ -4,10 +4,12 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paxoscope::engine::protocol::{Ballot, ProcessId};
+use paxoscope::engine::narration::pseudocode::LISTINGS;
+use paxoscope::engine::protocol::{Ballot, ProcessId, ProtocolOptions};
 use paxoscope::engine::syntax::{Lesson, LessonTrack, strip_markdown};
 use paxoscope::lesson::{
-    FrameKind, LessonFrame, QuizChoice, built_in_lessons, built_in_sources, lesson_frames,
+    FrameKind, LessonFrame, LinkedCodeLine, QuizChoice, built_in_lessons, built_in_sources,
+    lesson_frames, pseudocode_with_lesson_links,
 };
 use paxoscope::tui::app::Session;
 
@@ -20,6 +22,26 @@ const MAX_WORDS_WITHOUT_CLUSTER: usize = 140;
 const PAGES_WITH_THE_WHOLE_PROOF: [&str; 2] = ["All four steps", "A model proof"];
 const MAX_WORDS_PER_SENTENCE: usize = 28;
 const MAX_REPEATED_PRESSES: usize = 30;
+
+#[test]
+fn every_built_in_lesson_parses_and_is_named_after_its_file() {
+    for (source, lesson) in built_in_sources().iter().zip(built_in_lessons()) {
+        assert_eq!(lesson.id, source.id);
+    }
+}
+
+#[test]
+fn every_line_of_pseudocode_links_to_a_page_of_a_course_or_implementation_lesson() {
+    let is_heading = |text| LISTINGS.iter().any(|listing| listing.title == Some(text));
+    let has_valid_link = |line: &LinkedCodeLine| {
+        let track = line.page.and_then(|(lesson, _)| lesson.track);
+        matches!(track, Some(LessonTrack::Course | LessonTrack::Implement))
+    };
+    let mut broken = pseudocode_with_lesson_links(&ProtocolOptions::default());
+    broken.retain(|line| !is_heading(line.text) && !has_valid_link(line));
+    let texts: Vec<&str> = broken.iter().map(|line| line.text).collect();
+    assert!(texts.is_empty(), "no page `explains` {texts:#?}");
+}
 
 #[test]
 fn lessons_are_concise_and_their_tasks_are_not_trivial() {

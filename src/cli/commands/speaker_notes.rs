@@ -126,33 +126,11 @@ fn notes_text(frame: &LessonFrame) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use super::*;
-    use crate::engine::syntax::Lesson;
-    use crate::lesson::lesson_frames;
 
     #[test]
     fn window_that_is_too_small_says_so() {
         assert_eq!(rows_that_fit("a\nb", Size::new(60, 2)), ["a", "b"]);
         assert!(rows_that_fit("a\nb\nc", Size::new(60, 2))[1].contains("Enlarge"));
-    }
-
-    #[test]
-    fn notes_include_the_text_the_answer_and_the_next_title() {
-        let text = r#"Lesson(format: 1, id: "x", title: "X", about: "x", pages: [
-            Page(title: "Quiz", notes: "Take a vote.", kind: Question(ask: "Tea?",
-                right: (text: "Yes.", why: "It is **hot**."), wrong: [(text: "No.", why: "It isn't.")])),
-            Page(title: "Summary", say: "Words."),
-        ])"#;
-        let frames = lesson_frames(&Arc::new(Lesson::parse("x.ron", text).unwrap())).unwrap();
-        assert_eq!(
-            notes_text(&frames[0]),
-            "Quiz (1 of 2)\n\nTea?\n\nNotes: Take a vote.\n\nAnswer: Yes. It is hot.\n\nNext: Summary"
-        );
-        assert_eq!(
-            notes_text(frames.last().unwrap()),
-            "Summary (2 of 2)\n\nWords.\n\nNext: the end"
-        );
     }
 }

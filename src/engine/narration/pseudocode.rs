@@ -305,26 +305,4 @@ mod tests {
             }
         }
     }
-
-    use crate::engine::sim::{Setup, State};
-
-    #[test]
-    fn only_conditional_lines_are_annotated_with_yes_or_no() {
-        let mut state = State::new(&Setup::default()).unwrap();
-        for number in 0..2_000 {
-            let enabled = state.world.enabled_actions();
-            let Some(action) = enabled.get(number * 7_919 % enabled.len().max(1)) else {
-                break;
-            };
-            let step = state.step(action.clone()).unwrap();
-            for line in executed_lines(&ViewOptions::default(), &step) {
-                let is_condition = ["if ", "while "].iter().any(|word| line.text.contains(word));
-                assert!(
-                    is_condition || line.annotations.iter().all(|note| note.holds.is_none()),
-                    "{line:?}"
-                );
-            }
-            state = step.after;
-        }
-    }
 }

@@ -308,21 +308,3 @@ impl fmt::Display for OptionValue {
 fn doc_to_help(doc: &str) -> String {
     doc.trim().replace('`', "")
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_value_has_the_same_name_in_files_and_in_actions() {
-        for option in ProtocolOption::ALL {
-            for value in option.values() {
-                let mut options = ProtocolOptions::default();
-                value.apply_to(&mut options);
-                let fields = format!("({}: {value})", option.name);
-                assert_eq!(ron::from_str(&fields).as_ref(), Ok(&options));
-                assert_eq!(option.value_in(&options), Some(value));
-            }
-        }
-    }
-}

@@ -173,6 +173,33 @@ fn notes_window_follows_a_lesson_from_a_file() {
 }
 
 #[test]
+fn notes_include_the_text_the_answer_and_the_next_title() {
+    // `open_lesson` waits for "Words." to appear.
+    let text = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [
+        Page(title: "Quiz", notes: "Take a vote.", kind: Question(ask: "Words. Tea?",
+            right: (text: "Yes.", why: "It is **hot**."), wrong: [(text: "No.", why: "It isn't.")])),
+        Page(title: "Summary", say: "Goodbye."),
+    ])"#;
+    let data = tempdir().unwrap();
+    fs::write(data.path().join("own.ron"), text).unwrap();
+    let notes_file = data.path().join("paxoscope/notes.txt");
+    let wait_for_notes = |lesson: &Terminal, expected: &str| {
+        let is_written =
+            |_: &Terminal| fs::read_to_string(&notes_file).is_ok_and(|notes| notes == expected);
+        lesson.wait_until(&format!("the notes are {expected:?}"), is_written);
+    };
+
+    let mut lesson = open_lesson(data.path());
+    wait_for_notes(
+        &lesson,
+        "Quiz (1 of 2)\n\nWords. Tea?\n\nNotes: Take a vote.\n\nAnswer: Yes. It is hot.\n\n\
+         Next: Summary",
+    );
+    lesson.type_keys("j2\r");
+    wait_for_notes(&lesson, "Summary (2 of 2)\n\nGoodbye.\n\nNext: the end");
+}
+
+#[test]
 fn idle_window_does_not_overwrite_progress() {
     let data = tempdir().unwrap();
     let mut terminal = open_lesson(data.path());

@@ -1,7 +1,7 @@
 //! Checks the pseudocode and the tallies of random steps against the state before and after them.
 
 use paxoscope::engine::narration::pseudocode::{
-    ExecutedLine, LISTINGS, LineStatus, Listing, executed_handlers,
+    ExecutedLine, LISTINGS, LineStatus, Listing, executed_handlers, executed_lines,
 };
 use paxoscope::engine::narration::{ReplyStatus, Tally};
 use paxoscope::engine::protocol::{
@@ -83,6 +83,17 @@ fn only_code_of_the_acting_role_is_marked_as_run() {
         for header in lines_that_ran(step).iter().filter(|line| line.is_header) {
             let role = role_of(header.text, step);
             require(role.is_none_or(|role| sender.to_string().starts_with(role)), step, header);
+        }
+    }
+}
+
+#[test]
+fn only_conditional_lines_are_annotated_with_yes_or_no() {
+    for step in STEPS.iter() {
+        for line in executed_lines(&default_view(), step) {
+            let is_condition = ["if ", "while "].iter().any(|word| line.text.contains(word));
+            let has_yes_or_no = line.annotations.iter().any(|note| note.holds.is_some());
+            require(is_condition || !has_yes_or_no, step, &line);
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Parsing and writing scenario files.
 
+use paxoscope::engine::protocol::{ProtocolOption, ProtocolOptions};
 use paxoscope::engine::syntax::{Caption, FieldPath, Scenario};
 
 #[test]
@@ -24,6 +25,19 @@ fn scenarios_round_trip() {
     }
     let scenario = Scenario::parse("one.ron", texts[2]).expect("a scenario");
     insta::assert_snapshot!(scenario.to_ron());
+}
+
+#[test]
+fn every_value_of_an_option_has_the_same_name_in_files_and_in_actions() {
+    for option in ProtocolOption::ALL {
+        for value in option.values() {
+            let mut options = ProtocolOptions::default();
+            value.apply_to(&mut options);
+            let text = format!("(format: 1, options: ({}: {value}))", option.name);
+            assert_eq!(Scenario::parse("one.ron", &text).unwrap().options, options);
+            assert_eq!(option.value_in(&options), Some(value));
+        }
+    }
 }
 
 #[test]
