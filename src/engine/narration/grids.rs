@@ -11,8 +11,8 @@
 use std::collections::BTreeSet;
 
 use super::{HideableConcept, ViewOptions};
-use crate::engine::protocol::{AcceptorId, Bug, CommandId, PValue, ProtocolOptions, Replica, Slot};
-use crate::engine::sim::State;
+use crate::engine::protocol::{AcceptorId, CommandId, PValue, Replica, Slot};
+use crate::engine::sim::{History, State};
 
 /// The pvalues of one slot, each with the acceptors that have ever accepted it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -121,9 +121,9 @@ impl LogGrid {
         let chosen_in = |slot: &Slot| {
             state.history().chosen_commands_in_slot(*slot).map(|(command, _)| command).collect()
         };
-        let options = &state.world.context().options;
+        let history = state.history();
         let row_of =
-            |replica| slots.iter().map(|slot| replica_log_cell(replica, *slot, options)).collect();
+            |replica| slots.iter().map(|slot| replica_log_cell(replica, *slot, history)).collect();
         Self {
             chosen: slots.iter().map(chosen_in).collect(),
             rows: state.world.replicas().iter().map(|replica| row_of(&replica.state)).collect(),
@@ -148,23 +148,14 @@ impl LogGrid {
     }
 }
 
-fn replica_log_cell(replica: &Replica, slot: Slot, options: &ProtocolOptions) -> LogCell {
+fn replica_log_cell(replica: &Replica, slot: Slot, history: &History) -> LogCell {
     // A replica performs a decision as soon as it knows the decisions of all earlier slots. If it
     // knows them and `slot_out` has still not passed `slot`, a crash must have reset `slot_out`.
     let has_no_gap = || {
         (replica.slot_out.0..slot.0).all(|earlier| replica.decisions.contains_key(&Slot(earlier)))
     };
-    // With the bug `NoDedup`, a replica performs the duplicate too. The bug may have been injected
-    // after this slot, so ask the log.
-    let is_performed_twice = |command| {
-        options.has_bug(Bug::NoDedup)
-            && replica.log.iter().filter(|&&performed| performed == command).count() > 1
-    };
-    let is_skipped = |command| {
-        replica.earlier_slot_deciding(slot, command).is_some() && !is_performed_twice(command)
-    };
     match (replica.decisions.get(&slot), replica.proposals.get(&slot)) {
-        (Some(command), _) if slot < replica.slot_out && is_skipped(*command) => {
+        (Some(command), _) if slot < replica.slot_out && history.has_skipped(replica.id, slot) => {
             LogCell::Skipped(*command)
         }
         (Some(command), _) if slot < replica.slot_out => LogCell::Performed(*command),

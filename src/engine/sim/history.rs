@@ -11,7 +11,7 @@ use super::{Envelope, Event, World};
 use crate::engine::protocol::{
     AcceptorBranch, AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration,
     HandlerBranch, LeaderBranch, Message, MessageKind, PValue, Phase, ProcessId, ProtocolContext,
-    QuorumTally, SharedMap, SharedSet, Slot,
+    QuorumTally, ReplicaBranch, ReplicaId, SharedMap, SharedSet, Slot,
 };
 
 /// All the promises, phase 2 proposals, votes and decisions of a run.
@@ -35,6 +35,8 @@ pub struct History {
     promises: SharedMap<Ballot, AcceptorSet>,
     /// For each configuration, the highest slot in any `propose` message that named it.
     highest_proposed_slots: SharedMap<Configuration, Slot>,
+    /// The slots that each replica has skipped, because an earlier slot has the same command.
+    skipped_slots: SharedSet<(ReplicaId, Slot)>,
     /// Whether an acceptor has ever discarded a pvalue to keep only the highest of its slot (the
     /// paper's state reduction).
     has_discarded_pvalues: bool,
@@ -112,6 +114,12 @@ impl History {
             }
             (_, HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot })) => {
                 *self.scout_counts.entry(ballot).or_default() += 1;
+            }
+            (
+                ProcessId::Replica(replica),
+                HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, .. }),
+            ) => {
+                self.skipped_slots.insert((replica, slot));
             }
             _ => {}
         }
@@ -223,6 +231,11 @@ impl History {
                 (configuration.first_slot()..=**last).contains(&slot)
             })
             .map(|(configuration, _)| *configuration)
+    }
+
+    /// Returns `true` if `replica` has ever skipped the command of `slot` as a duplicate.
+    pub(crate) fn has_skipped(&self, replica: ReplicaId, slot: Slot) -> bool {
+        self.skipped_slots.contains(&(replica, slot))
     }
 
     /// Returns `true` if state reduction has ever made an acceptor discard a pvalue.

@@ -277,6 +277,12 @@ fn log_marks_a_slot_as_skipped_only_if_the_replica_skipped_it() {
     let mut tui = sandbox_after(&format!("option bugs +no_dedup; {decide_twice}"));
     tui.resize(120, 32).shows("log: [A, A]").does_not_show("-A-");
 
+    // Switching the bug doesn't change what happened in the earlier slots.
+    tui.apply("option bugs -no_dedup").does_not_show("-A-");
+    let mut tui = sandbox_after(decide_twice);
+    tui.apply("option bugs +no_dedup; propose L0 3 A; deliver all");
+    tui.resize(120, 32).shows("log: [A, A]").shows("-A- = skipped");
+
     // R0 performs slot 1 again after the restart, and still skips slot 2.
     let mut tui = sandbox_after(&format!("option stable -replica.slot_out; {decide_twice}"));
     let screen = tui.apply("restart R0; put k w; deliver all").resize(120, 32).text();
