@@ -538,8 +538,12 @@ fn assert_subcommands_read(file: &str, run: &RunTree) {
     for view in ["cluster", "acceptors", "screen"] {
         succeed(file, &format!("export - --view {view}"));
     }
-    let sequence = pipe(file, "export - --view sequence");
-    assert_eq!(sequence.code == Some(0), run.step_number() > 0, "{sequence:?}\n{file}");
+    if run.step_number() > 0 {
+        succeed(file, "export - --view sequence");
+    } else {
+        let sequence = pipe(file, "export - --view sequence");
+        assert!(sequence.err.contains("no step has been taken"), "{sequence:?}\n{file}");
+    }
     let votes = pipe(file, "export - --view votes");
     let has_votes = run.history().last_voted_slot().is_some();
     assert!(votes.code == Some(0) || !has_votes && votes.err.contains("no acceptor has voted"));
