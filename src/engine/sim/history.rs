@@ -1,7 +1,7 @@
 //! The votes, commanders and decisions of a run so far.
 //!
-//! These are history variables in Lamport's sense: no process can read them, they only grow, and
-//! they survive every crash. Invariants and predicates use them to talk about the past.
+//! These are history variables in Lamport's sense: no process can read them, and they survive every
+//! crash. Invariants, predicates and the grids on screen use them to talk about the past.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
@@ -14,7 +14,7 @@ use crate::engine::protocol::{
     QuorumTally, ReplicaBranch, ReplicaId, SharedMap, SharedSet, Slot,
 };
 
-/// All the promises, phase 2 proposals, votes and decisions of a run.
+/// All the promises, phase 2 proposals, votes, decisions and skipped slots of a run.
 ///
 /// Cloning is cheap, and a query about one slot takes logarithmic time.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -120,6 +120,13 @@ impl History {
                 HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, .. }),
             ) => {
                 self.skipped_slots.insert((replica, slot));
+            }
+            // A replica that lost its `slot_out` comes to the slot again, perhaps with a bug.
+            (
+                ProcessId::Replica(replica),
+                HandlerBranch::Replica(ReplicaBranch::Perform { slot, .. }),
+            ) => {
+                self.skipped_slots.remove(&(replica, slot));
             }
             _ => {}
         }
@@ -233,7 +240,7 @@ impl History {
             .map(|(configuration, _)| *configuration)
     }
 
-    /// Returns `true` if `replica` has ever skipped the command of `slot` as a duplicate.
+    /// Returns `true` if `replica` skipped `slot` as a duplicate when it last came to that slot.
     pub(crate) fn has_skipped(&self, replica: ReplicaId, slot: Slot) -> bool {
         self.skipped_slots.contains(&(replica, slot))
     }

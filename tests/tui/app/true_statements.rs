@@ -287,6 +287,11 @@ fn log_marks_a_slot_as_skipped_only_if_the_replica_skipped_it() {
     let mut tui = sandbox_after(&format!("option stable -replica.slot_out; {decide_twice}"));
     let screen = tui.apply("restart R0; put k w; deliver all").resize(120, 32).text();
     assert!(screen.lines().any(|row| row.contains("R0 ") && row.contains("-A-")), "{screen}");
+
+    // With the bug, R0 performs slot 2 after its next restart.
+    let screen = tui.apply("option bugs +no_dedup; restart R0; put k x; deliver all").text();
+    let is_marked = |name| screen.lines().any(|row| row.contains(name) && row.contains("-A-"));
+    assert!(!is_marked("R0 ") && is_marked("R1 "), "{screen}");
 }
 
 #[test]
