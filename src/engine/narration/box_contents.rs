@@ -23,8 +23,8 @@ use crate::engine::protocol::{
     PValue, PhaseRequest, ProcessId, QuorumTally, ScoutBranch,
 };
 use crate::engine::sim::{
-    ActionClass, Detail, FieldValue, Notation, ProcessField, ProcessRef, State, Step, World,
-    recent_process_fields,
+    ActionClass, Detail, FieldValue, Notation, ProcessField, ProcessRef, State, Step, Violation,
+    World, recent_process_fields,
 };
 use crate::engine::wording::{comma_separated, format_count};
 
@@ -287,6 +287,23 @@ fn forgotten_vote_wordings(
     ];
     (is_shown && kept.is_empty() && !lost.is_empty())
         .then(|| wordings.map(|votes| format!("✗ lost {votes}")).into())
+}
+
+/// Returns wordings of the first vote that acceptor `id` should still have but doesn't (invariant
+/// A3). There are none if it has kept its votes, or if `view` hides them or the bug.
+pub fn lost_vote_wordings(view: &ViewOptions, state: &State, id: AcceptorId) -> Vec<String> {
+    if !view.shows_field(id.into(), ProcessField::Accepted)
+        || view.hides_enabled_bug(state.world.context())
+    {
+        return Vec::new();
+    }
+    let wordings = state.monitor.all_state_violations().find_map(|violation| match *violation {
+        Violation::LostVote { acceptor, vote } if acceptor == id => {
+            Some(vec![format!("✗ lost {}", view.pvalue_notation(vote)), "✗ lost a vote".to_owned()])
+        }
+        _ => None,
+    });
+    wordings.unwrap_or_default()
 }
 
 /// Returns wordings of the `pvalues` that phase 1 reported, provided that they are all in one slot.

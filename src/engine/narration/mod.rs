@@ -30,7 +30,9 @@ mod view_options;
 mod violation;
 
 pub use actions::describe_upcoming_action;
-pub use box_contents::{ReplyStatus, Tally, VisibleField, process_status_wordings, visible_fields};
+pub use box_contents::{
+    ReplyStatus, Tally, VisibleField, lost_vote_wordings, process_status_wordings, visible_fields,
+};
 pub use cluster_notes::{
     lagging_replica_note, outdated_leaders, pending_configuration_note, reproposal_note,
 };

@@ -3,18 +3,19 @@
 
 use std::time::Duration;
 
+use super::disclosure::Disclosure;
 use super::input::{SceneInput, Selection};
 use super::picture::{ClientView, NameView, NodeBadge, NodeView, SideView};
 use super::story::Story;
 use crate::engine::narration::HideableConcept::{Chosen, Clients};
 use crate::engine::narration::{
-    ProcessGroup, Tally, ViewOptions, VisibleField, outdated_leaders, process_status_wordings,
-    visible_fields,
+    ProcessGroup, Tally, ViewOptions, VisibleField, lost_vote_wordings, outdated_leaders,
+    process_status_wordings, visible_fields,
 };
-use crate::engine::protocol::{Ballot, ClientId, LeaderId, Phase, ProcessId};
+use crate::engine::protocol::{Ballot, ClientId, LeaderId, Phase, ProcessId, ReplicaId};
 use crate::engine::sim::{
-    AcceptorStatus, Action, FailureDetector, Machine, ProcessField, Step, World,
-    recent_process_fields,
+    AcceptorStatus, Action, CommandConflict, ConflictKind, FailureDetector, Machine, ProcessField,
+    State, Step, Violation, World, recent_process_fields,
 };
 
 /// The limit on the entries of a list such as `accepted`. No box on screen has room for more.
@@ -47,7 +48,7 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
         input.selection.is_none() && step.is_some_and(|step| acts_notably_in(step, process));
     let mut node = NodeView {
         name: name_view(input, process),
-        badge: badge(world, process),
+        badge: badge(run.state(), process),
         adopted_ballot: None,
         ballot_that_colors_title: None,
         changed_fields: marks_changes.then(|| changed_fields(&fields)),
@@ -74,6 +75,10 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
             node.election_countdown = election_countdown(input, id);
         }
         ProcessId::Acceptor(id) => {
+            // The vote grid still has a lost vote, so its box says why `accepted` doesn't.
+            if node.status_wordings.is_empty() && Disclosure::of(input).shows_notes {
+                node.status_wordings = lost_vote_wordings(view, run.state(), id);
+            }
             if is_up && view.shows_field(process, ProcessField::BallotNum) {
                 node.adopted_ballot = world.promised_ballot(id);
                 node.ballot_that_colors_title = node
@@ -193,19 +198,22 @@ fn partition_sides(view: &ViewOptions, world: &World) -> Vec<Vec<ProcessId>> {
     sides
 }
 
-fn badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
+fn badge(state: &State, process: ProcessId) -> Option<NodeBadge> {
+    let world = &state.world;
     if !world.is_up(process) {
         return Some(NodeBadge::Crashed);
     }
-    let role_badge = role_badge(world, process);
-    // A slow leader's border still shows that it is active, but only its badge shows a preemption.
-    if world.is_slow(process) && role_badge != Some(NodeBadge::Preempted) {
+    let role_badge = role_badge(state, process);
+    // A slow leader's border still shows that it is active, but these two need their badge.
+    let is_alarming = matches!(role_badge, Some(NodeBadge::Preempted | NodeBadge::Conflict));
+    if world.is_slow(process) && !is_alarming {
         return Some(NodeBadge::Slow);
     }
     role_badge
 }
 
-fn role_badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
+fn role_badge(state: &State, process: ProcessId) -> Option<NodeBadge> {
+    let world = &state.world;
     match process {
         ProcessId::Leader(id) => {
             let leader = &world.leader(id)?.state;
@@ -227,8 +235,23 @@ fn role_badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
             AcceptorStatus::Standby => Some(NodeBadge::Standby),
             AcceptorStatus::Retired => Some(NodeBadge::Retired),
         },
-        ProcessId::Client(_) | ProcessId::Replica(_) => None,
+        ProcessId::Replica(id) => {
+            has_conflicting_decision(state, id).then_some(NodeBadge::Conflict)
+        }
+        ProcessId::Client(_) => None,
     }
+}
+
+/// Returns `true` if `replica` has a decision for a slot on which the replicas disagree. The
+/// violation names only two of them, but a third must differ from one of those.
+fn has_conflicting_decision(state: &State, replica: ReplicaId) -> bool {
+    let decisions = &state.world.replica_state(replica).decisions;
+    state.monitor.all_state_violations().any(|violation| match violation {
+        Violation::Conflict(CommandConflict { slot, kind: ConflictKind::Learned(_), .. }) => {
+            decisions.contains_key(slot)
+        }
+        _ => false,
+    })
 }
 
 /// Returns all fields of `process` that survive a crash, and the fields of its box that don't.

@@ -134,6 +134,8 @@ pub enum NodeBadge {
     Crashed,
     /// The node's messages are slow.
     Slow,
+    /// The replica has another command in some slot than another replica has (invariant R1).
+    Conflict,
     /// The leader believes that its ballot is adopted.
     Active,
     /// The leader believes that it is active, although a quorum has adopted a higher ballot.

@@ -8,7 +8,7 @@ use paxoscope::engine::protocol::{Bug, BugGroup, Invariant, Slot};
 use paxoscope::engine::syntax::Scenario;
 
 use crate::common::screen::{Tui, lesson};
-use crate::tui::fixtures::{sandbox, slide};
+use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, slide};
 
 fn enabled_bugs(tui: &Tui) -> Vec<Bug> {
     Vec::from_iter(tui.world().context().options.bugs.clone())
@@ -29,7 +29,8 @@ fn assert_shows_harm(tui: &mut Tui, bug: Bug) {
         Bug::NoRepropose => (is_idle && is_waiting, "B is lost"),
         Bug::NoDedup => (is_violated, "performs A twice"),
         Bug::LocalReads => (is_violated, "The read is stale"),
-        _ => (state.violates_agreement(), "Agreement is broken"),
+        Bug::HideGcSlot => (state.violates_agreement(), "because A0 didn't say"),
+        _ => (state.violates_agreement(), "The logs differ because"),
     };
     assert!(is_harmed, "{bug}");
     tui.shows(caption);
@@ -48,6 +49,53 @@ fn counterexample_of_every_bug_shows_its_harm_and_the_replay_names_the_broken_ru
         let caption = tui.run_tree().caption().unwrap();
         assert!(caption.contains(bug.violated_rule()), "{bug}: {caption}");
     }
+}
+
+/// Checks that two replicas are marked, and that their boxes show different logs of equal length.
+fn assert_shows_conflicting_logs(tui: &mut Tui) {
+    let screen = tui.shows("The logs differ because").text();
+    let logs = screen.split("log: [").skip(1).map(|rest| rest.split_once(']').unwrap().0);
+    let [first, second] = logs.collect::<Vec<_>>()[..] else { panic!("{screen}") };
+    assert!(first != second && first.len() == second.len(), "{screen}");
+    assert_eq!(screen.matches("CONFLICT").count(), 2, "{screen}");
+}
+
+#[test]
+fn counterexample_that_breaks_agreement_ends_on_conflicting_logs() {
+    let mut count = 0;
+    // A slot is collected only once every replica has performed it, so no log can differ there.
+    for bug in Bug::ALL.iter().filter(|&&bug| bug != Bug::HideGcSlot) {
+        let mut tui = sandbox();
+        tui.enter("!", bug.name()).press("B end");
+        if tui.run_tree().state().violates_agreement() {
+            assert_shows_conflicting_logs(&mut tui);
+            tui.press("left").does_not_show("CONFLICT");
+            count += 1;
+        }
+    }
+    assert!(count >= 26, "{count}");
+}
+
+#[test]
+fn conflict_marks_each_replica_that_has_the_slot_and_outlasts_later_decisions() {
+    let mut tui = Tui::sandbox(cluster(3, 2, 3));
+    tui.apply("option bugs +ignore_pvalues; propose L0 1 A; propose L1 1 B")
+        .apply("elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1; deliver L0>R0")
+        .apply("elect L1; phase1 L1 A0 A1; phase2 L1 A0 A1; deliver L1>R1");
+    let marks = |tui: &Tui| {
+        let screen = DrawnScreen::of(tui);
+        ["R0", "R1", "R2"].map(|name| {
+            screen.text_in(screen.node_area(name.parse().unwrap())).contains("CONFLICT")
+        })
+    };
+    assert_eq!(marks(&tui), [true, true, false]);
+    assert_eq!(marks(tui.apply("deliver all")), [true; 3]);
+}
+
+#[test]
+fn acceptor_still_shows_its_lost_vote_when_the_logs_conflict() {
+    let screen = sandbox().press("! enter B end").text();
+    assert_eq!(screen.matches("✗ lost ⟨0.0, 1, A⟩").count(), 1, "{screen}");
 }
 
 #[test]
@@ -81,7 +129,8 @@ fn counterexample_is_of_the_latest_bug_that_is_still_on() {
 #[test]
 fn reopening_a_counterexample_restarts_it_without_opening_a_second_session() {
     let mut tui = sandbox();
-    tui.enter("!", "amnesia").press("B end").does_not_show("[B]");
+    tui.enter("!", "amnesia").press("B end");
+    assert!(tui.app.key_hints().iter().all(|hint| hint.keys != "B"));
     tui.press("B");
     assert_eq!((tui.session_count(), tui.step_number()), (2, 0));
 }
@@ -129,7 +178,7 @@ fn unsafe_quorums_have_a_counterexample_and_are_fixed_in_the_options() {
     tui.shows("[B]").shows("or o to change them").does_not_show("[F]");
     tui.press("F").shows("Press o");
     tui.press("B").shows(" Counterexample  ");
-    tui.press("end").shows("Agreement is broken");
+    assert_shows_conflicting_logs(tui.press("end"));
     assert!(tui.run_tree().state().violates_agreement());
     assert_eq!(enabled_bugs(&tui), []);
     tui.does_not_show("[F]");
@@ -175,7 +224,7 @@ fn header_does_not_blame_a_new_violation_on_an_earlier_violation_that_is_over() 
 fn header_blames_the_acceptor_that_hid_a_vote_and_not_the_leader_that_it_misled() {
     let mut tui = sandbox();
     tui.resize(120, 36).apply("option bugs +hide_accepted");
-    tui.press("B end").repeat("left", 5).shows("promise reports votes");
+    tui.press("B end").repeat("left", 7).shows("promise reports votes");
 }
 
 #[test]

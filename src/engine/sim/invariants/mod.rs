@@ -233,7 +233,13 @@ impl Monitor {
     /// Returns one violation for each invariant that the current state or the last step violates,
     /// in the order of [`Invariant::ALL`].
     pub fn violations(&self) -> Vec<Violation> {
-        self.first_violation_per_invariant(self.state_violations.values().flatten())
+        self.first_violation_per_invariant(self.all_state_violations())
+    }
+
+    /// Returns the violations of the current state: at most one per invariant for each slot and
+    /// each process.
+    pub fn all_state_violations(&self) -> impl Iterator<Item = &Violation> {
+        self.state_violations.values().flatten()
     }
 
     /// Like [`Self::violations`], but only for those that began with the last step.

@@ -66,12 +66,13 @@ impl Widget for &NodeView {
         }
         block.render(area, buf);
         draw_lines(lines, inner, buf);
+        let title = nth_row(area.inner(Margin::new(1, 0)), 0);
         if let Some(ballot) = self.ballot_that_colors_title {
-            let title = nth_row(area.inner(Margin::new(1, 0)), 0);
             fill_title(theme::leader_fill(ballot.leader), title, buf);
         }
         match self.badge {
             Some(NodeBadge::Crashed) => fill_as_crashed(area, buf),
+            Some(NodeBadge::Conflict) => fill_title(theme::VIOLATION, title, buf),
             Some(NodeBadge::Standby | NodeBadge::Retired) => dim_uncolored_cells(inner, buf),
             _ => {}
         }
@@ -147,6 +148,7 @@ impl NodeView {
         let name_style = process_name_style(self.name.process);
         match (self.badge, self.ballot_that_colors_title) {
             (Some(NodeBadge::Crashed), _) => (DASHED, PLAIN),
+            (Some(NodeBadge::Conflict), _) => (border::THICK, FAULT),
             (Some(NodeBadge::Active), _) => (border::THICK, name_style),
             (Some(NodeBadge::Scouting), _) => (border::ROUNDED, name_style),
             (_, Some(ballot)) => (border::ROUNDED, theme::leader_style(ballot.leader)),
@@ -178,6 +180,7 @@ impl NodeView {
         let (label, symbol, style) = match self.badge? {
             NodeBadge::Crashed => ("✗ CRASHED", "✗", theme::CRASHED_BADGE),
             NodeBadge::Slow => ("SLOW", "~", fault),
+            NodeBadge::Conflict => ("CONFLICT", "≠", theme::VIOLATION),
             NodeBadge::Active => ("ACTIVE", "●", name_style),
             NodeBadge::Outdated => ("outdated", "○", BOLD),
             NodeBadge::Scouting => ("PHASE 1", "?", name_style),
