@@ -136,10 +136,9 @@ pub(super) fn colors_for_command_mark(mark: char) -> Option<&'static CommandColo
     Some(&COMMAND_COLORS[index])
 }
 
-/// Returns the style of the votes that have just chosen `command`. It looks like the command's
-/// fill, but is in reverse video, so that it also stands out without color.
-pub(super) fn newly_chosen_vote_style(command: CommandId) -> Style {
-    BOLD.fg(Color::Indexed(command_colors(command).fill)).bg(BLACK).reversed()
+/// Returns `style` in reverse video. A fill looks as it did, but now also stands out without color.
+pub(super) const fn reversed_keeping_fill(style: Style) -> Style {
+    Style { fg: style.bg, bg: style.fg, ..style }.reversed()
 }
 
 /// Returns the red, green and blue components of a color that the screen uses.

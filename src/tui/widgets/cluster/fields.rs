@@ -19,7 +19,9 @@ use crate::tui::scene::picture::NodeView;
 use crate::tui::widgets::text::{
     display_width, first_fitting_text, highlight_notation, highlight_notation_as_chosen,
 };
-use crate::tui::widgets::theme::{BOLD, DIM, PLAIN, SELECTED, newly_chosen_vote_style};
+use crate::tui::widgets::theme::{
+    BOLD, DIM, PLAIN, SELECTED, command_colors, reversed_keeping_fill,
+};
 
 /// A field of a process, with at most one emphasized value.
 #[derive(Clone, Copy)]
@@ -39,7 +41,7 @@ impl<'a> StyledField<'a> {
         let vote_for_newly_chosen =
             node.vote_for_newly_chosen.as_ref().and_then(|(text, command)| {
                 let index = field.values.iter().position(|(value, _)| value == text)?;
-                Some((index, newly_chosen_vote_style(*command)))
+                Some((index, reversed_keeping_fill(command_colors(*command).as_fill())))
             });
         let is_in_reverse_video = field_in_reverse_video(node, drawn_fields) == Some(field.field);
         let style = if is_in_reverse_video { SELECTED.patch(BOLD) } else { BOLD };
@@ -112,6 +114,16 @@ impl<'a> StyledField<'a> {
             _ => PLAIN,
         };
         match self.field.field {
+            // A new entry keeps its command's color, so that two equal logs look equal.
+            ProcessField::Log | ProcessField::Decisions
+                if style.add_modifier.contains(SELECTED.add_modifier) =>
+            {
+                let mut line = highlight_notation_as_chosen(text, BOLD);
+                for span in &mut line.spans {
+                    span.style = reversed_keeping_fill(span.style);
+                }
+                line
+            }
             ProcessField::Log | ProcessField::Decisions => {
                 highlight_notation_as_chosen(text, style)
             }
