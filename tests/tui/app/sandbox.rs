@@ -226,8 +226,8 @@ fn milestone_keys_stop_at_elections_rejections_and_decisions() {
     assert_eq!(stop_after(&mut tui, "<"), election);
     assert_eq!(tui.press("<").step_number(), 0);
 
-    assert_eq!(stop_after(&mut tui, "> > p 0 >"), "L1 is elected with ballot 0.1");
-    let stops: String = (0..4).map(|_| stop_after(&mut tui, ">")).collect();
+    assert_eq!(stop_after(&mut tui, "> > > p 0 >"), "L1 is elected with ballot 0.1");
+    let stops: String = (0..2).map(|_| stop_after(&mut tui, ">")).collect();
     assert!(stops.contains("rejects ballot 0.0") && stops.contains("L0 is preempted"), "{stops}");
 }
 

@@ -92,10 +92,17 @@ fn first_press_starts_an_election() {
 }
 
 #[test]
-fn milestone_key_stops_only_at_milestones_including_the_timeout_before_a_takeover() {
+fn milestone_key_stops_at_each_decision_at_the_full_logs_and_at_the_timeout_before_a_takeover() {
     let mut tui = default_sandbox();
-    for _ in 0..7 {
-        assert!(milestone(tui.press(">")).is_some(), "{}", tui.text());
+    assert!(matches!(milestone(tui.press(">")), Some(Milestone::Elected(_))));
+    for log in ["log: [A]", "log: [A, B]", "log: [A, B, C]"] {
+        assert!(matches!(milestone(tui.press(">")), Some(Milestone::Decision(..))));
+        let screen = tui.does_not_show(log).press(">").text();
+        assert_eq!(screen.matches(log).count(), 2, "{screen}");
+        assert_eq!(
+            tui.press("space <").step_number() + 1,
+            tui.run_tree().length_including_steps_ahead()
+        );
     }
     tui.press("c L 0 >");
     assert!(matches!(milestone(&tui), Some(Milestone::Timeout(_))));
@@ -208,5 +215,12 @@ fn new_step_after_going_back_says_that_it_starts_a_branch() {
     tui.press("space").does_not_show("new branch");
     for number in [12, 24, 31, 36] {
         slide(number).press("c A 0").does_not_show("new branch");
+    }
+}
+
+#[test]
+fn milestone_key_does_not_wait_for_the_log_of_a_replica_that_is_out_of_reach() {
+    for fault in ["c R 1", "n R 1 enter"] {
+        default_sandbox().press("> >").press(fault).press(">").shows("R0 learns the decision");
     }
 }

@@ -374,7 +374,7 @@ fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
 fn vote_grid_shows_the_slot_being_voted_on_and_has_no_empty_row() {
     let mut tui = sandbox_after("elect L0; put k a; deliver all; propose L0 2 put k b");
     tui.shows("Slot 2: accepted by").shows("no votes yet");
-    sandbox().press("> > > > D").shows("Slot 4: accepted by");
+    sandbox().repeat(">", 6).press("D").shows("Slot 4: accepted by");
     tui.apply("deliver L0>A0; elect L1; phase1 L1 A0 A1");
     let scene = tui.scene();
     assert_eq!(scene.votes.unwrap().rows.len(), 1);

@@ -20,7 +20,7 @@ use crate::tui::fixtures::{DrawnScreen, cluster, play_at_random, sandbox_after};
 /// Returns the default sandbox just after L1 has taken over four slots.
 pub(super) fn sandbox_after_takeover() -> Tui {
     let mut tui = Tui::of(Session::default_sandbox());
-    tui.press("> > > > > e enter >");
+    tui.repeat(">", 8).press("e enter >");
     tui
 }
 

@@ -148,7 +148,7 @@ fn assert_no_message_vanishes(tui: &Tui) {
 
 #[test]
 fn no_message_vanishes_with_five_acceptors() {
-    let mut tuis = ["> > > space p L 0", "> v", "> > D", "> > n L 0 A 0 enter s enter"]
+    let mut tuis = ["> > > > space p L 0", "> v", "> > D", "> > n L 0 A 0 enter s enter"]
         .map(|keys| {
             let mut tui = Tui::sandbox(cluster(5, 2, 2));
             tui.press(keys);

@@ -157,6 +157,6 @@ fn response_in_an_experiment_moves_no_box() {
 #[test]
 fn hint_to_unfold_messages_is_also_shown_above_a_bottom_panel() {
     let mut tui = sandbox();
-    tui.resize(100, 50).repeat(">", 3).repeat("space", 6);
+    tui.resize(100, 50).repeat(">", 4).repeat("space", 6);
     tui.press("p L 0 end space").shows("[↓] unfold ●");
 }

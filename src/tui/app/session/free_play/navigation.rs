@@ -5,7 +5,8 @@
 
 use super::FreePlay;
 use crate::engine::narration::Milestone;
-use crate::engine::sim::{Action, ActionClass, Progress};
+use crate::engine::protocol::{Message, ProcessId};
+use crate::engine::sim::{Action, ActionClass, Envelope, Progress};
 use crate::engine::timeline::RunTree;
 use crate::tui::app::input::{AppCommand, InputError, Move};
 
@@ -138,7 +139,8 @@ fn go_to_previous_milestone(play: &mut FreePlay) -> Result<Option<String>, Input
     Ok(milestone_notice(play))
 }
 
-/// Returns `true` if `>` and `<` stop here: at a milestone, a caption, a fault or a repair.
+/// Returns `true` if `>` and `<` stop here: at a milestone, a caption, a fault, a repair, or when a
+/// decision has reached the logs.
 fn is_at_stop(run: &RunTree) -> bool {
     let is_milestone = match run.last_step().and_then(Milestone::of) {
         // In timed mode, timers retransmit all the time, so stopping there would be noise.
@@ -146,7 +148,29 @@ fn is_at_stop(run: &RunTree) -> bool {
         Some(_) => true,
         None => false,
     };
-    is_milestone || run.caption().is_some() || is_at_fault_or_repair(run)
+    is_milestone
+        || run.caption().is_some()
+        || is_at_fault_or_repair(run)
+        || has_just_filled_logs(run)
+}
+
+/// Returns `true` if the last step made a log grow, and no deliverable decision is news to its
+/// replica. Timed mode has no such stop, because its commands overlap.
+fn has_just_filled_logs(run: &RunTree) -> bool {
+    let (Some(step), None) = (run.last_step(), run.clock()) else {
+        return false;
+    };
+    let world = run.world();
+    let mut replicas = step.before.world.replicas().iter().zip(world.replicas());
+    let has_log_grown =
+        replicas.any(|(before, after)| after.state.slot_out > before.state.slot_out);
+    let is_new_decision = |envelope: &Envelope| match (&envelope.message, envelope.to) {
+        (Message::Decision { slot, .. }, ProcessId::Replica(id)) => {
+            !world.replica_state(id).decisions.contains_key(slot)
+        }
+        _ => false,
+    };
+    has_log_grown && !world.deliverable_messages().any(is_new_decision)
 }
 
 /// Returns `true` if the last step is a fault or a repair, or changes an option such as a bug.
