@@ -7,7 +7,8 @@ use strum::VariantArray;
 
 use super::cycle::CycleDirection;
 use super::input::{AppCommand, InputError, KeyHint, Menu, Move};
-use super::library::ContentLibrary;
+use super::library::{ContentLibrary, SLIDES_ID};
+use super::session::Session;
 use crate::engine::narration::{ViewItem, ViewOptions};
 use crate::engine::sim::Setup;
 use crate::engine::syntax::parse_actions;
@@ -155,10 +156,15 @@ impl Home {
 
     /// Selects the item that usually reopens the lesson or run being closed, so that Space can undo
     /// an accidental `q`.
-    pub(super) fn select_item_to_reopen_session(&mut self, is_lesson: bool) {
-        if self.selected_item != HomeItem::SavedRuns {
-            *self = Self::new(if is_lesson { HomeItem::Continue } else { HomeItem::Sandbox });
+    pub(super) fn select_item_to_reopen_session(&mut self, session: &Session) {
+        if self.selected_item == HomeItem::SavedRuns {
+            return;
         }
+        *self = Self::new(match session.frame() {
+            Some(frame) if frame.lesson.id == SLIDES_ID => HomeItem::Slides,
+            Some(_) => HomeItem::Continue,
+            None => HomeItem::Sandbox,
+        });
     }
 
     /// Returns the picture of the selected item.

@@ -10,7 +10,7 @@ use crate::engine::wording::format_count;
 use crate::lesson::{LessonProgress, built_in_lessons};
 
 /// The id of the built-in slides.
-const SLIDES_ID: &str = "slides";
+pub(super) const SLIDES_ID: &str = "slides";
 
 /// A run in the data directory.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -216,9 +216,11 @@ impl ContentLibrary {
         (lesson.track == Some(LessonTrack::Lecture) || !is_over).then_some(index + 1)
     }
 
-    /// Returns the lesson or lecture that the user had open last.
+    /// Returns the lesson or lecture that the user had open last. The built-in slides don't count,
+    /// because the home screen has an item that resumes them.
     pub(super) fn last_opened_lesson(&self) -> Option<&Arc<Lesson>> {
-        self.lesson_progress.iter().find_map(|progress| self.find_lesson(&progress.lesson))
+        let ids = self.lesson_progress.iter().map(|progress| &progress.lesson);
+        ids.filter(|id| *id != SLIDES_ID).find_map(|id| self.find_lesson(id))
     }
 
     /// Returns the lesson to continue with: the one that was open last, if it can be resumed, and

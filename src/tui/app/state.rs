@@ -422,8 +422,7 @@ impl App {
     /// Calls `close`, which ends one or all sessions, and also closes the panel and the overlay.
     fn close_sessions(&mut self, close: fn(&mut Workspace)) {
         if let Some(first_opened) = self.workspace.sessions().first() {
-            let is_lesson = first_opened.guide().is_some();
-            self.home.select_item_to_reopen_session(is_lesson);
+            self.home.select_item_to_reopen_session(first_opened);
         }
         close(&mut self.workspace);
         self.panel.reset_size_and_scroll();

@@ -472,6 +472,15 @@ fn lesson_file_never_replaces_a_built_in_lesson() {
 }
 
 #[test]
+fn look_at_the_slides_leaves_start_here_on_the_home_screen() {
+    let mut tui = Tui::home(Vec::new());
+    let slide = tui.press("3 space").text();
+    tui.press("q").shows("[1] Start here");
+    assert_eq!(tui.press("space").text(), slide);
+    assert_eq!(tui.press("q 1").frame().lesson.id, "introduction");
+}
+
+#[test]
 fn home_screen_offers_start_to_a_new_user_and_continue_to_a_returning_user() {
     let mut tui = Tui::home(Vec::new());
     tui.shows("▸ [1] Start here").press("enter > >");
