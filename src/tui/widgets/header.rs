@@ -1,4 +1,4 @@
-//! Draws the top line of the screen, in free play and in a lesson:
+//! Draws the top line of the screen, in free play and in a lesson, where it is a colored bar:
 //!
 //! ```text
 //! Sandbox            step 32   slot 1: A is chosen  ✓ safe  ✓ can decide
@@ -10,6 +10,7 @@
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect};
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
@@ -17,7 +18,7 @@ use super::text::{
     display_width, first_fitting_text, highlight_notation, highlight_notation_as_chosen,
 };
 use super::theme;
-use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED, VIOLATION};
+use super::theme::{BOLD, FAULT, HEALTHY, PLAIN, SELECTED, TITLE_BAR, VIOLATION};
 use crate::engine::narration::{SafetyStatus, progress_wordings};
 use crate::engine::protocol::Phase;
 use crate::engine::sim::Progress;
@@ -33,6 +34,7 @@ const MIN_TITLE_WIDTH: u16 = 7;
 
 pub(super) fn draw(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     if app.text_panel().is_some() {
+        buf.set_style(area, TITLE_BAR);
         draw_lesson_header(app, scene, area.inner(Margin::new(1, 0)), buf);
         return;
     }
@@ -122,7 +124,7 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
     {
         heading.title.clear();
     }
-    let title = highlight_notation(&truncate(&heading.title, area.width), BOLD);
+    let title = highlight_notation(&truncate(&heading.title, area.width), TITLE_BAR.bold());
     let mut room = usize::from(area.width).saturating_sub(title.width());
     title.render(area, buf);
 
@@ -140,13 +142,25 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
     };
     // The most important part claims its room first.
     let position = claim_room(Line::from(with_leading_gap(&heading.position)));
-    let warnings = claim_room(Line::from(warning_spans(app, &scene.history)));
+    let warnings = claim_room(cut_out_of_bar(warning_spans(app, &scene.history)));
     let earlier_work = claim_room(Line::from(with_leading_gap(heading.earlier_work)));
     let chosen_headline = chosen_headline.and_then(&mut claim_room);
-    let lesson = claim_room(Line::from(Span::styled(with_leading_gap(&heading.lesson), DIM)));
+    let lesson = claim_room(Line::from(with_leading_gap(&heading.lesson)));
     let parts = [warnings, chosen_headline, lesson, earlier_work, position];
     let right: Line<'_> = parts.into_iter().flatten().flatten().collect();
     right.right_aligned().render(area, buf);
+}
+
+/// Gives `warnings` the terminal's own background, because red is unreadable on the title bar.
+fn cut_out_of_bar(mut warnings: Vec<Span<'static>>) -> Line<'static> {
+    // Of the two blanks before the first warning, one moves to the end.
+    if let Some(first) = warnings.first_mut() {
+        first.content.to_mut().remove(0);
+        warnings.push(Span::raw(" "));
+    }
+    let cut_out =
+        |span: Span<'static>| Span::styled(span.content, Style::reset().patch(span.style));
+    warnings.into_iter().map(cut_out).collect()
 }
 
 fn format_step_position(history: &RunHistory<'_>) -> String {

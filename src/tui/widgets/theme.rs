@@ -27,6 +27,8 @@ const WHITE: Color = Color::Indexed(231);
 const VIOLATION_BACKGROUND: Color = Color::Indexed(160);
 const STUCK_BACKGROUND: Color = Color::Indexed(125);
 const WARNING_BACKGROUND: Color = Color::Indexed(226);
+/// A deep purple, which is much darker than the fill of any ballot.
+const TITLE_BACKGROUND: Color = Color::Indexed(54);
 
 pub(super) const FAULT: Style = Style::new().fg(RED);
 pub(super) const HEALTHY: Style = Style::new().fg(GREEN);
@@ -36,6 +38,9 @@ pub(super) const VIOLATION: Style = bold_on_background(WHITE, VIOLATION_BACKGROU
 pub(super) const STUCK_FILL: Style = bold_on_background(WHITE, STUCK_BACKGROUND);
 /// The header's verdict that leaders are dueling, or that progress is at risk.
 pub(super) const WARNING_FILL: Style = bold_on_background(BLACK, WARNING_BACKGROUND);
+
+/// The top row of a lesson's page, and the title of a popup.
+pub(super) const TITLE_BAR: Style = PLAIN.fg(WHITE).bg(TITLE_BACKGROUND);
 
 /// A highlighted message that rejects a ballot.
 pub(super) const REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(124));
@@ -231,7 +236,9 @@ fn ascii_fallback(symbol: char) -> char {
 }
 
 fn remove_colors(cell: &mut Cell) {
-    if [VIOLATION_BACKGROUND, STUCK_BACKGROUND, WARNING_BACKGROUND, GREEN].contains(&cell.bg) {
+    let banners =
+        [VIOLATION_BACKGROUND, STUCK_BACKGROUND, WARNING_BACKGROUND, TITLE_BACKGROUND, GREEN];
+    if banners.contains(&cell.bg) {
         cell.modifier.insert(Modifier::REVERSED);
     }
     if Some(cell.bg) == CRASHED_FILL.bg {

@@ -30,7 +30,8 @@ fn gallery() -> Vec<Tui> {
     play_for_seconds(timed.press("c enter"), 2);
     let violation = "option bugs +ignore_pvalues; elect L0; phase1 L0 A0 A1; propose L0 1 put k a; \
         phase2 L0 A0 A1; propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2";
-    tuis.push(timed);
+    tuis.extend([timed, page_with_a_bug()]);
+    tuis.push(sandbox_after(&format!("{violation}; deliver L0>R0; deliver L1>R1")));
     for keys in ["", "tab left", "tab tab", "tab tab tab", "tab tab tab tab", "? tab", "? tab tab"]
     {
         let mut tui = sandbox_after(violation);
@@ -38,6 +39,10 @@ fn gallery() -> Vec<Tui> {
         tuis.push(tui);
     }
     tuis
+}
+
+fn page_with_a_bug() -> Tui {
+    Tui::pages(r#"Page(title: "L1 in 0.1", say: "Text.", setup: ["option bugs +amnesia"])"#)
 }
 
 fn render(tui: &Tui, display: DisplayOptions) -> Buffer {
@@ -166,4 +171,25 @@ fn command_is_colored_whatever_its_name_and_no_color_marker_reaches_the_screen()
         assert!(text.contains('Ж') && !text.contains(Notation::is_mark), "{text}");
     }
     assert_eq!(colors, [Color::Indexed(136); 6]);
+}
+
+#[test]
+fn title_bar_spans_the_page_and_sets_a_warning_apart_even_without_color() {
+    let tui = page_with_a_bug();
+    for is_monochrome in [false, true] {
+        let buf = render(&tui, DisplayOptions { is_monochrome, ..DisplayOptions::default() });
+        let is_in_bar =
+            |cell: &&Cell| cell.bg != Color::Reset || cell.modifier.contains(Modifier::REVERSED);
+        let outside = buf.content[..80].iter().filter(|cell| !is_in_bar(cell));
+        assert_eq!(outside.map(Cell::symbol).collect::<String>(), " bug enabled ");
+    }
+}
+
+#[test]
+fn newest_entry_of_a_log_keeps_the_color_of_its_command() {
+    let mut tui = sandbox_after("elect L0");
+    let new = cells_of(tui.press("> > space"), "[A]").remove(1);
+    let old = cells_of(tui.press("space"), "[A]").remove(1);
+    assert!(new.modifier.contains(Modifier::REVERSED));
+    assert_eq!((new.fg, new.bg), (old.bg, old.fg));
 }
