@@ -1,5 +1,6 @@
 //! Tests of the figures that `paxoscope export` draws of a run, as SVG or as text.
 
+use itertools::Itertools;
 use paxoscope::engine::sim::Envelope;
 use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::run_from_scenario;
@@ -126,13 +127,13 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
         let setup = Scenario::parse("", &scenario).unwrap();
         let mut run = run_from_scenario(&setup).unwrap();
         run.jump_to_end();
-        for Envelope { from, to, message } in run.world().network().all_copies() {
-            let labels = [format!("{from}→{to} {message}"), format!("{from} {message}")];
-            assert!(
-                labels.iter().any(|label| text.contains(label)),
-                "{} is not in:\n{text}",
-                labels[0]
-            );
+        // A label on a wire names no ends, so equal messages can only be counted.
+        let messages = run.world().network().all_copies();
+        for (message, count) in messages.counts_by(|Envelope { message, .. }| message.to_string()) {
+            assert_eq!(text.matches(&message).count(), count, "{message}:\n{text}");
+        }
+        for label in text.split(['▾', '▿', '▹', '◃']).skip(1) {
+            assert!(label.starts_with(" L1"), "a label without a wire lacks its sender:\n{text}");
         }
         let pvalues = text.replace(", ", ",").matches("⟨0.0,").count();
         assert_eq!(pvalues, 12 * run.world().acceptors().len(), "{text}");

@@ -6,7 +6,7 @@
 //! An acceptor's reply inherits the digit of the request, so it appears where the request was:
 //!
 //! ```text
-//!  2▾ L1 p1a(0.1)                         2▴ p1b(0.1, []) to L1
+//!  2▾ L1 p1a(0.1)                         2▴ A0→L1 p1b(0.1, [])
 //!  1▾ L0 p2a(⟨0.0, 1, A⟩)     press 2     1▾ L0 p2a(⟨0.0, 1, A⟩)
 //! ╭ Acceptor A0 ──────────╮              ╭ Acceptor A0 ──────────╮
 //! ```

@@ -13,7 +13,6 @@ use super::history::{is_displayed, rejected_ballot};
 use super::input::SceneInput;
 use super::picture::{MessageState, MessageView, Prominence};
 use super::story::{Highlight, Story, Subject};
-use crate::engine::narration::Milestone;
 use crate::engine::protocol::{Message, ProcessId};
 use crate::engine::sim::{Envelope, Step};
 use crate::engine::timeline::{Bundle, RunTree, anchor_in_flight};
@@ -25,8 +24,9 @@ pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Ve
         messages = merge_labels_across_slots(messages, input.run);
     }
     let crowded_acceptors = crowded_acceptors(&messages);
+    let highlight = story.highlight();
     for message in messages.iter_mut().filter(|message| message.has_own_label()) {
-        message.prominence = prominence(message, input, story, &crowded_acceptors);
+        message.prominence = prominence(message, input, story, highlight, &crowded_acceptors);
     }
     messages
 }
@@ -146,10 +146,11 @@ fn prominence(
     message: &MessageView<'_>,
     input: &SceneInput<'_>,
     story: &Story<'_>,
+    highlight: Highlight,
     crowded_acceptors: &[ProcessId],
 ) -> Prominence {
-    let is_highlight_candidate = match story.highlight() {
-        Highlight::Subject => message.is_subject_of_picture,
+    let is_highlight_candidate = match highlight {
+        Highlight::Subject | Highlight::MilestoneSubject => message.is_subject_of_picture,
         Highlight::Broadcast => message.is_just_sent,
         Highlight::Next => message.is_next && !message.is_held(),
     };
@@ -157,12 +158,14 @@ fn prominence(
     let is_highlighted = is_highlight_candidate
         && !input.has_selected_message()
         && input.run.world().is_up(message.envelope.from);
-    let is_milestone = || story.step.and_then(Milestone::of).is_some();
     match message.state {
         _ if message.is_next && input.has_selected_message() => Prominence::Selected,
+        _ if is_highlighted && highlight == Highlight::MilestoneSubject && !message.is_next => {
+            Prominence::MilestoneSubject
+        }
         _ if is_highlighted => Prominence::Highlighted,
         _ if message.is_next => Prominence::Next,
-        MessageState::JustDelivered if !story.is_interactive || is_milestone() => {
+        MessageState::JustDelivered if !story.is_interactive || story.is_at_milestone() => {
             Prominence::ImportantDelivery
         }
         MessageState::JustDelivered if story.is_choosing_messages => Prominence::DeliveredByUser,

@@ -12,7 +12,7 @@
 //! ╭ Leader L0 ───────────╮           A0 A1 A2
 //! │ proposals: [⟨1, A⟩]  │     0.0 A ✓  ·  ·            votes
 //! ╰──────────────────────╯
-//!  1▴ p2b(0.0, 1) to L0                                 picture (the boxes and messages)
+//!  1▴ A0→L0 p2b(0.0, 1)                                 picture (the boxes and messages)
 //! ╭ Acceptor A0 ─────────╮
 //! ╰──────────────────────╯
 //!  A majority has to accept A before it is chosen.      text_placement (only in a lesson)

@@ -4,7 +4,7 @@
 //! ╭ Leader L0 ───────────────────╮                 a box (NodeView)
 //! ╰──────────────────────────────╯
 //!  ▲                                               a wire
-//!  ┃1 p2b(0.0, 1) to L0 next     5▾ L0 p1a(0.0)    two labels (MessageView)
+//!  ┃1 A0→L0 p2b(0.0, 1) next     5▾ L0 p1a(0.0)    two labels (MessageView)
 //!  ┃                             +●●               two dots
 //! ╭ Acceptor A0 ─────────────╮  ╭ Acceptor A1 ─╮
 //! ```
@@ -12,7 +12,7 @@
 //! - A *label* is the text of a message. It starts with its *digit*, the key that delivers it, and
 //!   may end with a *tag*, such as "next".
 //! - A *dot* stands for a message whose label doesn't fit or would distract.
-//! - A *wire* is a line from the sender to the receiver. Only a few messages get one.
+//! - A *wire* is a line from the sender to the receiver. A message gets one if there is room.
 //! - The *anchor* of a message is the process beside whose box it is drawn.
 //! - The *subject* is the message that the picture is about, usually the one just delivered.
 //! - A *held* message is in flight but can't be delivered: its link is cut or its receiver is down.
@@ -60,9 +60,11 @@ pub struct ClusterPicture<'a> {
     /// so that no box moves from step to step. Empty in the sandbox.
     pub pictures_of_all_page_steps: Vec<Self>,
     /// Whether the user picks the steps, as in the sandbox or a task.
-    pub(super) is_interactive: bool,
+    pub is_interactive: bool,
     /// Whether the new messages are one broadcast, which gets a branching wire.
     pub(super) is_broadcast: bool,
+    /// Whether steps come so fast that wires would flicker.
+    pub(super) is_timed_autoplay: bool,
 }
 
 impl ClusterPicture<'_> {
@@ -297,6 +299,9 @@ pub enum Prominence {
     Highlighted,
     /// It moves next.
     Next,
+    /// It is the subject of a milestone in free play, such as the p1b that has won an election. It
+    /// has the colored background in place of the next message, but doesn't take that one's label.
+    MilestoneSubject,
     /// The last step delivered it, and that step is scripted by a lesson or is a milestone, such as
     /// a decision. The waiting messages make way for it.
     ImportantDelivery,
@@ -319,7 +324,7 @@ pub enum Prominence {
 pub struct WireView<'a> {
     /// What it is for.
     pub kind: WireKind,
-    /// One message, or those of a broadcast.
+    /// The messages that get this wire all together, or not at all.
     pub messages: Vec<&'a MessageView<'a>>,
 }
 

@@ -221,6 +221,7 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         pictures_of_all_page_steps: Vec::new(),
         is_interactive: story.is_interactive,
         is_broadcast: story.is_broadcast,
+        is_timed_autoplay: input.is_timed_autoplay(),
     }
 }
 

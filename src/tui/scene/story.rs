@@ -11,6 +11,7 @@ use super::disclosure::Disclosure;
 use super::history::is_displayed;
 use super::input::{SceneInput, ScreenKind};
 use super::queries::{just_sent_messages, last_step_if_reported, shown_delivery};
+use crate::engine::narration::Milestone;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, Envelope, Step};
 use crate::engine::syntax::PagePanel;
@@ -54,9 +55,11 @@ pub(super) enum Subject<'a> {
 }
 
 /// The messages that get a colored background.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Highlight {
     Subject,
+    /// The subject too, but only where it fits beside the next message.
+    MilestoneSubject,
     Broadcast,
     Next,
 }
@@ -135,8 +138,13 @@ impl<'a> Story<'a> {
         }
     }
 
+    pub(super) fn is_at_milestone(&self) -> bool {
+        self.step.and_then(Milestone::of).is_some()
+    }
+
     /// Returns what to highlight. A delivered rejection comes first, if rejections are marked.
     /// Otherwise, a page highlights what was just sent, and an interactive screen what moves next.
+    /// At a milestone, free play looks back instead, to the message that brought it about.
     pub(super) fn highlight(&self) -> Highlight {
         match self.subject {
             Some(Subject::Delivered(reply))
@@ -144,6 +152,7 @@ impl<'a> Story<'a> {
             {
                 Highlight::Subject
             }
+            Some(_) if self.is_free_play && self.is_at_milestone() => Highlight::MilestoneSubject,
             _ if self.is_interactive => Highlight::Next,
             Some(Subject::InFlight(_)) => Highlight::Subject,
             _ if self.is_broadcast => Highlight::Broadcast,
@@ -159,7 +168,7 @@ pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
     match (story.highlight(), story.subject) {
         (Highlight::Subject, Some(Subject::InFlight(subject))) => Some(subject),
         (Highlight::Broadcast, _) => just_sent_messages(input).first().copied(),
-        (Highlight::Subject | Highlight::Next, _) => story.next,
+        (Highlight::Subject | Highlight::MilestoneSubject | Highlight::Next, _) => story.next,
     }
 }
 

@@ -6,11 +6,15 @@ use itertools::Itertools;
 use super::picture::{
     ClusterPicture, MessageState, MessageView, NodeBadge, Prominence, WireKind, WireView,
 };
+use crate::engine::narration::ProcessGroup;
 
 impl ClusterPicture<'_> {
     /// Returns the wires, the most important first. Each is drawn if nothing is in its way.
     pub fn wires(&self) -> Vec<WireView<'_>> {
         use WireKind::{Broadcast, CenteredBroadcast, Delivered, InFlight, Unobtrusive};
+        if self.is_timed_autoplay {
+            return Vec::new();
+        }
         let labels = self.messages.iter().filter(|message| message.has_own_label());
         // A solid line from a crashed sender would make it look alive.
         let from_live_senders = labels.clone().filter(|message| !self.is_sender_down(message));
@@ -32,18 +36,17 @@ impl ClusterPicture<'_> {
                 message.is_just_sent && message.prominence != Prominence::PreferablyDot
             })
             .collect_vec();
-            if !self.is_interactive && !self.shows_digits {
-                wires.push((CenteredBroadcast, broadcast.clone()));
-            }
+            wires.push((CenteredBroadcast, broadcast.clone()));
             wires.push((Broadcast, broadcast));
         }
         let highlighted = sole_match(|message| {
             message.prominence == Prominence::Highlighted && message.is_deliverable()
         });
         wires.push((InFlight, highlighted));
-        if !self.is_interactive {
-            // Without a wire, the only message on a lesson's page would seem to belong to no box.
-            wires.push((Unobtrusive, sole_match(|message| message.is_deliverable())));
+        for role in ProcessGroup::ALL {
+            let waiting = matching(|message| message.is_deliverable());
+            let in_lane = waiting.filter(|message| role_below(message) == Some(role));
+            wires.push((Unobtrusive, in_lane.collect()));
         }
         let wires = wires.into_iter().filter(|(_, messages)| !messages.is_empty());
         wires.map(|(kind, messages)| WireView { kind, messages }).collect()
@@ -73,4 +76,10 @@ impl ClusterPicture<'_> {
         let sender = self.node(message.envelope.from);
         sender.is_some_and(|node| node.badge == Some(NodeBadge::Crashed))
     }
+}
+
+/// Returns the role of the boxes below the lane that `message` crosses.
+fn role_below(message: &MessageView<'_>) -> Option<ProcessGroup> {
+    ProcessGroup::of_process(message.envelope.from)
+        .max(ProcessGroup::of_process(message.envelope.to))
 }

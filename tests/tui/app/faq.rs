@@ -140,7 +140,7 @@ fn legend_glossary_and_lessons_are_searchable_but_not_listed_for_browsing() {
         ("what is ballot_num", "Glossary: ballot_num"),
         ("lesson on garbage collection", "Lesson: Garbage collection"),
         ("which timers do I need", "Page: Every process that waits needs a timer"),
-        ("what does the ▾ mean", "Legend: 2▾ L1 p2a"),
+        ("what does the ▾ mean", "Legend: 2▾ L1→A0 p2a"),
         ("is ballot 1.0 > 0.1?", "How are ballots compared?"),
         (">=", "Can an acceptor vote without a p1a?"),
     ] {

@@ -90,7 +90,7 @@ fn dropped_message_is_marked_and_can_be_resent() {
     let mut tui = sandbox_after("elect L0");
     tui.press("d 2").shows("⊘").shows("lost");
     assert_eq!(tui.run_tree().messages_in_flight().count(), 2);
-    tui.press("f y enter").shows("L0 p1a(0.0)");
+    tui.press("f y enter").shows("L0→A1 p1a(0.0)");
     assert_eq!(tui.run_tree().messages_in_flight().count(), 3);
 }
 

@@ -11,7 +11,7 @@ use crate::tui::fixtures::{
 
 #[test]
 fn click_on_a_message_delivers_it() {
-    sandbox_after("elect L0").click_on("3 L0 p1a").shows("A2 adopts");
+    sandbox_after("elect L0").click_on("3 L0→A2 p1a").shows("A2 adopts");
 }
 
 #[test]
@@ -32,7 +32,7 @@ fn click_on_a_node_inspects_it() {
 fn faults_can_be_injected_by_mouse_alone() {
     let mut tui = sandbox_after("elect L0");
     tui.resize(100, 30);
-    tui.click_on("[f] faults").click_on("drop").click_on("3 L0 p1a").shows("lost");
+    tui.click_on("[f] faults").click_on("drop").click_on("3 L0→A2 p1a").shows("lost");
     tui.click_on("[f] faults").click_on("crash").click_on("[A1]");
     assert!(!tui.is_up("A1"));
     tui.click_on("[f] faults")
@@ -75,7 +75,7 @@ fn click_on_a_choice_answers_the_question() {
 fn click_on_a_message_in_a_lesson_delivers_it_in_a_copy_of_the_run() {
     let mut tui = sample_page(1);
     let page = tui.text();
-    tui.click_on("L0 p1a").shows("A0 adopts");
+    tui.click_on("p1a(0.0)").shows("A0 adopts");
     assert_eq!(tui.press("q").text(), page);
 }
 

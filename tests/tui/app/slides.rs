@@ -72,7 +72,8 @@ fn messages_are_written_as_in_the_deck() {
 #[test]
 fn slides_that_pose_a_question_do_not_mark_the_outcome() {
     let mut tui = slides();
-    for (slide, request) in [("13", "L0 p1a(0.0) in flight"), ("20", "L0 p2a(⟨0.0, 0, B⟩)")] {
+    for (slide, request) in [("13", "p1a(0.0) in flight"), ("20", "p2a(⟨0.0, 0, B⟩) in flight")]
+    {
         tui.enter("j", slide).shows(request).does_not_show("✗").does_not_show("rejects");
         tui.press("space").shows("✗").shows("rejects 0.0");
     }

@@ -153,7 +153,7 @@ fn broadcast_on_a_slide_is_brighter_than_the_titles_of_the_boxes() {
     let mut tui = Tui::lesson(&lesson("slides"));
     tui.enter("j", "31");
     let brightness = |text| luminance(widgets::color_to_rgb(cells_of(&tui, text)[0].bg).unwrap());
-    assert!(brightness("L0 p2a(") > 2.0 * brightness("Acceptor A0"));
+    assert!(brightness("p2a(⟨") > 2.0 * brightness("Acceptor A0"));
 }
 
 #[test]

@@ -61,7 +61,7 @@ fn digit_of_a_shared_label_delivers_its_messages_in_order() {
 fn arrow_keys_single_out_a_message_and_dropping_it_leaves_a_gap() {
     let mut tui = sandbox_after_takeover();
     tui.resize(100, 30).press_until("down", 20, |tui| tui.text().contains("p2a(⟨0.1, 2, B⟩)"));
-    tui.press("d enter").shows("p2a(0.1) slots 1, 3–4");
+    tui.press("d enter").shows("p2a(0.1) slots 1,3–4");
 }
 
 #[test]

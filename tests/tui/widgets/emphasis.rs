@@ -196,7 +196,7 @@ fn title_is_filled_for_an_active_leader_and_not_for_an_abandoned_ballot() {
 fn selection_takes_the_reverse_video_from_the_changed_value() {
     let mut tui = sandbox_after("elect L0; deliver L0>A0");
     assert_eq!(DrawnScreen::of(&tui).reversed_text(), "ballot_num: 0 → 0.0");
-    assert_eq!(DrawnScreen::of(tui.press("down")).reversed_text(), "2▾ L0 p1a(0.0)");
+    assert_eq!(DrawnScreen::of(tui.press("down")).reversed_text(), "2 L0→A1 p1a(0.0)");
 }
 
 #[test]
@@ -246,7 +246,7 @@ fn proposal_is_not_called_a_repeat_if_no_acceptor_reported_a_vote() {
 #[test]
 fn slides_tell_a_message_in_flight_from_one_that_has_arrived() {
     let mut slides = Tui::lesson(&lesson("slides"));
-    slides.enter("j", "11").shows("to L1 in flight");
+    slides.enter("j", "11").shows("p1b(0.1, []) in flight");
     slides.press("space").shows("p1b(0.1, []) delivered");
 }
 

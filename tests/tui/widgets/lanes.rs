@@ -3,7 +3,7 @@
 //! ```text
 //! ┗━━ slot 2 ○ ○ ○ 2 to go ┛ ║
 //!  ▲                         ║   a wire's arrowhead, and a wall
-//!  ┃1 p2b(0.0, 2) to L0 next ║   a label on the wire
+//!  ┃1 A0→L0 p2b(0.0, 2) next ║   a label on the wire
 //!  ┃                 held ●●▹║   two dots
 //! ╭ Acceptor A0 ────── 0.0 ╮ ║
 //! ```
@@ -16,6 +16,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paxoscope::engine::narration::Milestone;
 use paxoscope::engine::protocol::{Cluster, ProcessId};
 use paxoscope::engine::sim::{Action, Envelope};
 use paxoscope::tui::app::Session;
@@ -28,7 +29,7 @@ use crate::common::screen::Tui;
 use crate::{reduced_in_debug_build, sample_in_debug_build, scaled_case_count};
 
 use crate::tui::fixtures::{
-    DrawnScreen, for_each_sampled_lesson_frame, play_at_random, sandbox, sandbox_after,
+    DrawnScreen, for_each_sampled_lesson_frame, play_at_random, sandbox, sandbox_after, slide,
 };
 
 const WIRE_SYMBOLS: &str = "─│╭╮╰╯├┤┬┴┼━┃┏┓┗┛╍╏";
@@ -70,24 +71,35 @@ impl DrawnScreen {
         }) {
             wire.push(unvisited.swap_remove(index));
         }
-        let is_on_wire = |area: &Rect| wire.contains(&Position::new(area.x.max(1) - 1, area.y));
+        // A wire runs along the left of its label, or else under it.
+        let is_on_wire = |area: &Rect| {
+            let above_and_below = area.outer(Margin::new(0, 1));
+            wire.contains(&Position::new(area.x.max(1) - 1, area.y))
+                || wire.iter().any(|cell| cell.x == head.x && above_and_below.contains(*cell))
+        };
         let labels = self.labels().filter(|(_, area)| is_on_wire(area));
         labels.map(|(envelope, _)| envelope).collect()
     }
 }
 
-/// Asserts that the label of the `delivered` message names its sender and kind, and points at its
+/// Asserts that the label of the delivered message names its sender and kind, and points at its
 /// receiver. Returns `false` if no such label is drawn.
-fn assert_delivery_is_named(screen: &DrawnScreen, delivered: Option<&Envelope>) -> bool {
+fn assert_delivery_is_named(screen: &DrawnScreen, tui: &Tui) -> bool {
     let Some(label) = screen.delivered_label() else {
         return false;
     };
-    let envelope = delivered.unwrap_or_else(|| panic!("nothing was delivered:\n{screen}"));
+    let Some(Action::Deliver(envelope)) = tui.run_tree().last_action() else {
+        panic!("nothing was delivered:\n{screen}")
+    };
     let text = screen.text_in(label);
     assert!(text.contains(&envelope.from.to_string()), "{screen}");
     assert!(text.contains(&envelope.message.kind().to_string()), "{screen}");
-    let is_rejection = envelope.message.is_rejection();
-    assert_eq!(screen.is_filled(label), is_rejection, "{screen}");
+    let is_pointed_out = envelope.message.is_rejection() || is_at_milestone(tui);
+    assert_eq!(
+        screen.is_filled(label),
+        is_pointed_out && tui.world().is_up(envelope.from),
+        "{screen}"
+    );
     if !matches!(envelope.to, ProcessId::Client(_)) {
         let target = screen.target_of(label.as_position());
         assert_eq!(target, Some(envelope.to), "{screen}");
@@ -95,10 +107,21 @@ fn assert_delivery_is_named(screen: &DrawnScreen, delivered: Option<&Envelope>) 
     true
 }
 
+fn is_at_milestone(tui: &Tui) -> bool {
+    tui.run_tree().last_step().and_then(Milestone::of).is_some()
+}
+
 /// Asserts that the next message is the only filled one in flight. None is filled if the next
-/// message's sender has crashed, or if a rejection that has just arrived is filled instead.
+/// message's sender has crashed, or if a rejection that has just arrived is filled instead. After
+/// a delivery that is a milestone, only a rejection that it has caused is filled.
 fn assert_only_next_is_filled(screen: &DrawnScreen, tui: &Tui) {
-    let next = tui.next_message().filter(|next| tui.world().is_up(next.from));
+    let step = tui.run_tree().last_step().unwrap();
+    let next = if is_at_milestone(tui) && matches!(step.action, Action::Deliver(_)) {
+        step.sent_messages()
+            .find(|sent| sent.message.is_rejection() && screen.message_label(sent).is_some())
+    } else {
+        tui.next_message().filter(|next| tui.world().is_up(next.from))
+    };
     let has_filled_rejection =
         screen.delivered_label().is_some_and(|label| screen.is_filled(label));
     let filled: Vec<_> = screen
@@ -212,11 +235,7 @@ fn labels_wires_dots_and_walls_match_the_state_in_random_runs() {
                 if screen.nodes().any(|(_, area)| area.height == 1) {
                     return;
                 }
-                let delivered = match scene.history.run.last_action() {
-                    Some(Action::Deliver(envelope)) => Some(envelope),
-                    _ => None,
-                };
-                deliveries += usize::from(assert_delivery_is_named(&screen, delivered));
+                deliveries += usize::from(assert_delivery_is_named(&screen, tui));
                 wires += assert_wires_point_at_receivers(&screen);
                 held += assert_held_messages_are_dots_on_their_senders_side(&screen, tui);
                 assert_no_arrowhead_touches_another_label(&screen);
@@ -245,7 +264,7 @@ fn default_run_tags_the_next_message_and_names_each_delivered_reply() {
         if let Some(Action::Deliver(envelope)) = scene.history.run.last_action()
             && matches!(envelope.from, ProcessId::Acceptor(_))
         {
-            assert!(assert_delivery_is_named(&screen, Some(envelope)), "{screen}");
+            assert!(assert_delivery_is_named(&screen, &tui), "{screen}");
             assert_ne!(screen.lane_cells("╏"), [], "{screen}");
         }
     }
@@ -352,13 +371,43 @@ fn phone_draws_and_fills_the_next_message() {
     for _ in 0..25 {
         tui.press("space");
         let (buf, clicks) = phone::render_cluster_if_visible(&tui.app, (52, 18)).unwrap();
-        let screen = DrawnScreen { buf, clicks };
-        let next = tui.next_message();
-        let filled: Vec<_> = screen
-            .labels()
-            .filter(|(_, area)| screen.is_filled(*area))
-            .map(|(envelope, _)| envelope)
-            .collect();
-        assert_eq!(filled, Vec::from_iter(next), "{screen}");
+        assert_only_next_is_filled(&DrawnScreen { buf, clicks }, &tui);
+    }
+}
+
+#[test]
+fn milestone_fills_its_cause_and_the_next_message_keeps_its_tag_apart_from_its_neighbor() {
+    let mut tui = sandbox();
+    let screen = DrawnScreen::of(tui.press("v end").shows(" next  "));
+    let cause = screen.delivered_label().unwrap();
+    assert!(screen.is_filled(cause) && screen.text_in(cause).contains("p1b"), "{screen}");
+    assert_only_next_is_filled(&screen, &tui);
+}
+
+#[test]
+fn messages_with_a_column_each_get_a_wire_each_and_on_a_slide_name_no_ends() {
+    for (width, height) in [(80, 24), (160, 45)] {
+        for (number, wires) in [(25, 3), (27, 3), (32, 3), (35, 2)] {
+            let screen = DrawnScreen::of(slide(number, 1).resize(width, height));
+            assert_eq!(assert_wires_point_at_receivers(&screen), wires, "{screen}");
+            assert!(
+                screen.labels().all(|(_, area)| !screen.text_in(area).contains("L0")),
+                "{screen}"
+            );
+        }
+    }
+}
+
+#[test]
+fn arrows_of_a_broadcast_point_at_the_middle_of_a_box_and_stay_there() {
+    let mut tui = sandbox();
+    for count in [3, 2] {
+        let screen = DrawnScreen::of(tui.press("space"));
+        let heads = screen.lane_cells("▼");
+        assert_eq!(heads.len(), count, "{screen}");
+        for head in heads {
+            let target = screen.node_area(screen.target_of(head).unwrap());
+            assert_eq!(head.x, target.x + target.width / 2, "{screen}");
+        }
     }
 }

@@ -152,7 +152,7 @@ fn held_message_is_a_dot_until_it_is_selected() {
     let screen = DrawnScreen::of(tui.shows("▿● held"));
     let (held, _) = screen.dots().next().unwrap();
     let is_written = |tui: &Tui| DrawnScreen::of(tui).message_label(held).is_some();
-    tui.press_until("down", 3, is_written).shows("▿ L0 p1a(0.0)");
+    tui.press_until("down", 3, is_written).shows("▿ L0→A2 p1a(0.0)");
 }
 
 #[test]

@@ -110,7 +110,7 @@ fn dashed_path_of_a_delivered_reply_lines_up_with_its_arrowhead() {
             assert_eq!(arrowhead.x, trail.x, "{screen}");
         }
     }
-    sandbox().repeat("space", 5).shows("▲ A1→L0 p1b(0.0, [])╍");
+    sandbox().repeat("space", 5).shows("▲ A1→L0 p1b(0.0, []) ╍");
 }
 
 #[test]

@@ -24,7 +24,7 @@ use crate::tui::scene::picture::ClusterPicture;
 /// The width that is tried first, in columns.
 const MIN_WIDTH: u16 = 80;
 /// The blank columns after a message's label, which keep it apart from its neighbor.
-const LABEL_GAP: u16 = 4;
+const LABEL_GAP: u16 = 2;
 
 /// Draws the cluster as tall as its contents, and as wide as they need, up to `max_width` columns.
 ///

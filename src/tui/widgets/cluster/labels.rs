@@ -1,11 +1,11 @@
 //! The label of a message, in the longest wording that fits.
 //!
 //! ```text
-//! 2▴✗ p2b(0.1, 1) to L0 ×2 rejects 0.0 next
+//! 2▴✗ A0→L0 p2b(0.1, 1) ×2 rejects 0.0 next
 //! ```
 //!
 //! Its parts are the digit (`2`), the arrowhead (`▴`), the cross of a rejection (`✗`), the
-//! *contents* (`p2b(0.1, 1)`), the *ends*, which are its sender and receiver (`to L0`), the number
+//! *ends*, which are its sender and receiver (`A0→L0`), the *contents* (`p2b(0.1, 1)`), the number
 //! of copies (`×2`), the *note* (`rejects 0.0`, `held` or `lost`) and the *tag* (`next`).
 //! [`MessageLabel::wordings`] lists the order in which a narrow label drops these parts.
 //!
@@ -21,11 +21,10 @@ use ratatui::widgets::{Clear, Widget};
 
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Detail, Envelope, Notation};
+use crate::engine::wording::truncate;
 use crate::tui::app::ClickTarget;
 use crate::tui::scene::picture::{ClusterPicture, MessageState, MessageView, Prominence, WireKind};
-use crate::tui::widgets::text::{
-    display_width, first_fitting_text, highlight_notation, message_style,
-};
+use crate::tui::widgets::text::{display_width, highlight_notation, message_style};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN, REJECTION_FILL, SELECTED};
 use crate::tui::widgets::{ClickAreas, theme};
 
@@ -118,8 +117,6 @@ enum NamedEnds {
     Both,
     /// `L0 p1a(0.0)`
     Sender,
-    /// `p1a(0.0) to A0`
-    Receiver,
     /// `p1a(0.0)`
     Neither,
 }
@@ -139,7 +136,7 @@ enum Contents {
 
 impl MessageLabel<'_> {
     pub(super) fn is_highlighted(self) -> bool {
-        self.message.prominence == Prominence::Highlighted
+        matches!(self.message.prominence, Prominence::Highlighted | Prominence::MilestoneSubject)
     }
 
     /// Returns the digit that delivers the message, if digits are shown.
@@ -207,8 +204,7 @@ impl MessageLabel<'_> {
         let has_room_for_tag = self.compact_width() + display_width(&self.tag()) <= room.width;
         let tag = if has_room_for_tag { self.tag() } else { self.required_tag() };
         let text_width = room.width.saturating_sub(display_width(&tag));
-        let texts = self.wordings().into_iter().map(|wording| self.text(wording));
-        let text = first_fitting_text(texts, text_width);
+        let text = self.longest_text_within(text_width);
         let spare_width = text_width.saturating_sub(display_width(&text));
 
         let mut line = self.styled_line(text, tag);
@@ -223,6 +219,30 @@ impl MessageLabel<'_> {
             click_target: self.message.is_in_flight().then_some(click_target),
             area: Rect { width, ..room },
             line,
+        }
+    }
+
+    fn longest_text_within(self, width: u16) -> String {
+        for wording in self.wordings() {
+            let text = self.text(wording);
+            if display_width(&text).saturating_add(self.gap_after(wording)) <= width {
+                return text;
+            }
+        }
+        truncate(&self.text(self.shortest_wording()), width)
+    }
+
+    /// Returns the columns that `wording` must leave free. A label that fills its room runs into
+    /// its neighbor, as in "next 7". It does so only if a shorter wording would say less.
+    fn gap_after(self, wording: Wording) -> u16 {
+        let has_spaces = matches!(wording.contents, Contents::WithPvalues(Detail::Full));
+        let is_at_receiver = self.anchor == self.message.envelope.to;
+        let has_shorter_form = wording.ends == NamedEnds::Both && (has_spaces || is_at_receiver);
+        if has_shorter_form && self.message.is_in_flight() {
+            // A highlight is padded with a blank of its own.
+            1 + u16::from(self.is_highlighted())
+        } else {
+            0
         }
     }
 
@@ -301,30 +321,27 @@ impl MessageLabel<'_> {
         let ends = self.shortest_ends();
         let contents = match ends {
             NamedEnds::Neither => Contents::WithPvalueCount(Detail::Minimal),
-            NamedEnds::Both | NamedEnds::Sender | NamedEnds::Receiver => Contents::KindOnly,
+            NamedEnds::Both | NamedEnds::Sender => Contents::KindOnly,
         };
         Wording { ends, contents, has_note: false, has_space_after_arrowhead: false }
     }
 
     /// Returns the ways to name the ends of the message, the most explicit first.
     fn ends_to_try(self) -> &'static [NamedEnds] {
-        use NamedEnds::{Both, Neither, Receiver, Sender};
+        use NamedEnds::{Both, Neither, Sender};
         let is_at_receiver = self.anchor == self.message.envelope.to;
         if self.message.is_just_delivered() {
             return &[Both, Sender];
         }
         if self.message.is_held() && !is_at_receiver {
             // Always name the receiver, because that is the process that the message can't reach.
-            return &[Both, Receiver];
+            return &[Both];
         }
-        // A label above an acceptor is always to or from that acceptor, which needn't be named.
-        let is_at_acceptor = matches!(self.anchor, ProcessId::Acceptor(_));
-        match (is_at_acceptor, is_at_receiver) {
-            (true, true) => &[Sender, Neither],
-            (true, false) => &[Receiver, Neither],
-            (false, true) => &[Both, Sender, Neither],
-            (false, false) => &[Both, Receiver, Neither],
+        // A wire shows both ends. A user who picks messages still looks for them by name.
+        if self.wire.is_some() && !self.picture.is_interactive {
+            return &[Neither];
         }
+        if is_at_receiver { &[Both, Sender, Neither] } else { &[Both, Neither] }
     }
 
     fn shortest_ends(self) -> NamedEnds {
@@ -338,10 +355,7 @@ impl MessageLabel<'_> {
         let note = self.note().filter(|_| wording.has_note);
         let body = match wording.ends {
             NamedEnds::Both => format!("{from}→{to} {contents}"),
-            // In "to L0 rejects 0.0", L0 would seem to be the one that rejects.
-            NamedEnds::Receiver if note.is_some() => format!("{from}→{to} {contents}"),
             NamedEnds::Sender => format!("{from} {contents}"),
-            NamedEnds::Receiver => format!("{contents} to {to}"),
             NamedEnds::Neither => contents,
         };
 
@@ -424,8 +438,8 @@ impl MessageLabel<'_> {
         let is_rejection = self.message.is_rejection();
         match (self.message.prominence, self.message.state) {
             (Prominence::Selected, _) => SELECTED.patch(BOLD),
-            (Prominence::Highlighted, _) if is_rejection => REJECTION_FILL,
-            (Prominence::Highlighted, _) => match envelope.message.ballot() {
+            _ if self.is_highlighted() && is_rejection => REJECTION_FILL,
+            _ if self.is_highlighted() => match envelope.message.ballot() {
                 Some(ballot) => theme::highlighted_message_fill(ballot.leader),
                 None => NEUTRAL_FILL,
             },

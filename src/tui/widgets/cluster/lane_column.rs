@@ -123,11 +123,22 @@ impl LaneColumn {
     }
 
     /// Returns the `x` at which a wire (a line between two boxes) of `kind` meets the box.
-    pub(super) fn wire_x(self, kind: WireKind) -> u16 {
-        if kind == WireKind::CenteredBroadcast {
+    pub(super) fn wire_x(self, kind: WireKind, envelope: &Envelope) -> u16 {
+        if self.centers_wire(kind, envelope) {
             self.area.x + self.area.width / 2
         } else {
             self.gutter_x()
+        }
+    }
+
+    /// Returns `true` if the wire of `envelope` runs under its label to the middle of the box.
+    pub(super) fn centers_wire(self, kind: WireKind, envelope: &Envelope) -> bool {
+        match kind {
+            WireKind::CenteredBroadcast => true,
+            // A request's arrow stays where its broadcast had it, given a row above and below the
+            // label. A reply's wire stays at the left, where it was when the reply was pointed out.
+            WireKind::Unobtrusive => envelope.to == self.process && self.lane.height >= 3,
+            WireKind::InFlight | WireKind::Delivered | WireKind::Broadcast => false,
         }
     }
 

@@ -4,7 +4,7 @@
 //!      no quorum: 1 of 3   ║  quorum: 2 of 3 acceptors     the caption row
 //! ╭ Leader L0 ───────────╮ ║ ╭ Leader L1 ───────────╮
 //! ╰──────────────────────╯ ║ ╰──────────────────────╯
-//!   1▴ p2b(0.0, 2) to L0   ║                               lane rows ┐
+//!   1▴ A0→L0 p2b(0.0, 2)   ║                               lane rows ┐
 //! ╭ Acceptor A0 ─────────╮ ║ ╭ Acceptor A1 ─────────╮                │ a RoleBand
 //! │ ballot_num: 0.0      │ ║ │ ballot_num: 0.0      │      text rows │
 //! ╰──────────────────────╯ ║ ╰──────────────────────╯                ┘

@@ -59,7 +59,9 @@ impl<'a> MessageLayer<'a> {
             let (rearranged, displaced_by_delivery) = place_waiting_around(spot.area);
             let should_waiting_labels_make_way = match spot.label.message.prominence {
                 Prominence::Highlighted => true,
-                Prominence::ImportantDelivery => spot.column.lane.height > 1,
+                Prominence::MilestoneSubject | Prominence::ImportantDelivery => {
+                    spot.column.lane.height > 1
+                }
                 Prominence::DeliveredByUser => rearranged.spots.len() >= layer.spots.len(),
                 _ => false,
             };
@@ -166,23 +168,52 @@ fn widen(area: Rect) -> Rect {
     area.outer(Margin::new(1, 0))
 }
 
+/// Returns `true` if one branching wire shows where both messages go, in the color of both.
+fn may_share_wire(first: &Envelope, second: &Envelope) -> bool {
+    let has_common_end = first.from == second.from || first.to == second.to;
+    has_common_end && first.message.ballot() == second.message.ballot()
+}
+
 /// Placing wires.
 impl MessageLayer<'_> {
-    /// Adds the picture's wires that fit. A broadcast's wire has a branch for each message, and is
-    /// left out unless all branches fit.
+    /// Adds the picture's wires that fit.
     fn add_wires(&mut self) {
-        let picture = self.layout.picture;
-        for WireView { kind, mut messages } in picture.wires() {
-            messages.retain(|message| picture.node(message.envelope.to).is_some());
-            let branches = messages.into_iter().map(|message| {
-                let index = self.spots.iter().position(|spot| spot.label.message == message)?;
-                Some((index, self.wire_if_it_fits(&self.spots[index], kind)?))
-            });
-            for (index, wire) in branches.collect::<Option<Vec<_>>>().unwrap_or_default() {
-                self.spots[index].label.wire = Some(kind);
+        for view in self.layout.picture.wires() {
+            for (index, wire) in self.wires_if_all_fit(&view).unwrap_or_default() {
+                self.spots[index].label.wire = Some(view.kind);
                 self.wires.push(wire);
             }
         }
+    }
+
+    /// Returns a wire for each message of `view` that lacks one, with the index of its spot.
+    /// Returns `None` unless each has a label, a column to itself and room for its wire. Otherwise
+    /// two equal messages would be drawn differently.
+    fn wires_if_all_fit(&self, view: &WireView<'_>) -> Option<Vec<(usize, Wire)>> {
+        let has_boxes = |message: &&&MessageView<'_>| {
+            self.layout.boxes_across_one_lane(message.envelope.from, message.envelope.to).is_some()
+        };
+        let index_of = |&message| self.spots.iter().position(|spot| spot.label.message == message);
+        let mut indices: Vec<_> =
+            view.messages.iter().filter(has_boxes).map(index_of).collect::<Option<_>>()?;
+        if !indices.iter().map(|&index| self.spots[index].column.area).all_unique() {
+            return None;
+        }
+        indices.retain(|&index| self.spots[index].label.wire.is_none());
+
+        let mut wires: Vec<(usize, Wire)> = Vec::new();
+        let envelope_at = |index: usize| self.spots[index].label.message.envelope;
+        for index in indices {
+            let wire = self.wire_if_it_fits(&self.spots[index], view.kind)?;
+            let is_tangled = wires.iter().any(|(other_index, other)| {
+                wire.meets(other) && !may_share_wire(envelope_at(index), envelope_at(*other_index))
+            });
+            if is_tangled {
+                return None;
+            }
+            wires.push((index, wire));
+        }
+        Some(wires)
     }
 
     /// Returns the wire of `spot`, or `None` if it doesn't fit.
@@ -217,14 +248,9 @@ impl MessageLayer<'_> {
             return vec![lane];
         }
         let mut obstacles = chain(self.wire_areas(), self.dot_areas()).collect_vec();
-        let may_pass_under_own_label = match kind {
-            WireKind::Delivered => true,
-            // In the lane's first or last row, the label would hide the branches or the arrowhead.
-            WireKind::CenteredBroadcast => {
-                spot.area.y != lane.y && spot.area.y != lane.bottom() - 1
-            }
-            WireKind::InFlight | WireKind::Broadcast | WireKind::Unobtrusive => false,
-        };
+        // In the lane's first or last row, a label would hide its wire's branches or arrowhead.
+        let is_in_inner_row = spot.area.y != lane.y && spot.area.y != lane.bottom() - 1;
+        let may_pass_under_own_label = kind == WireKind::Delivered || is_in_inner_row;
         if !may_pass_under_own_label {
             obstacles.push(spot.area);
         }
@@ -268,9 +294,14 @@ impl<'a> MessageLayer<'a> {
     /// Fits the text of a label that is at rest into its `spot`.
     fn place_label(&self, spot: &LabelSpot<'a>) -> PlacedLabel {
         let label = spot.label;
-        if label.wire == Some(WireKind::CenteredBroadcast) {
+        let centered_wire =
+            label.wire.filter(|&kind| spot.column.centers_wire(kind, label.message.envelope));
+        // While the user picks the steps, a label stays put when its wire comes or goes.
+        if let Some(kind) = centered_wire
+            && !self.layout.picture.is_interactive
+        {
             let mut placed = label.place(spot.area);
-            let center = spot.column.wire_x(WireKind::CenteredBroadcast);
+            let center = spot.column.wire_x(kind, label.message.envelope);
             placed.area.x = center.saturating_sub(placed.area.width / 2);
             placed.area = placed.area.clamp(spot.area);
             return placed;
@@ -279,7 +310,7 @@ impl<'a> MessageLayer<'a> {
         // A label may spill into empty columns, up to the next wire, if it ends in a tag such as
         // "next" or its message was just delivered.
         let may_spill = !label.tag().is_empty() || label.message.is_just_delivered();
-        if !may_spill {
+        if !may_spill || centered_wire.is_some() {
             return label.place(spot.area);
         }
         let mut room = spot.area.union(self.room_to_the_right(spot));
@@ -327,7 +358,8 @@ impl<'a> MessageLayer<'a> {
         let kind = spot.label.wire.unwrap_or(WireKind::InFlight);
         let route =
             Route::new(self.layout, MessageLabel { message, ..spot.label }, kind)?.positions;
-        let resting_point = Position::new(spot.column.wire_x(kind), resting_area.y);
+        let resting_point =
+            Position::new(spot.column.wire_x(kind, message.envelope), resting_area.y);
         let resting_index = route.iter().position(|position| *position == resting_point)?;
         let position = match self.layout.picture.motion? {
             Motion::LeavingSender { progress } => {

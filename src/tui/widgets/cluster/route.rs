@@ -8,7 +8,7 @@
 //! ```text
 //! ╰─────────────────────╯
 //!  ▲━━━━━━━━━━━━━━━━━━━━━━━┓
-//!                          ┃3 p2b(0.0, 1) to L0
+//!                          ┃3 A1→L0 p2b(0.0, 1)
 //!                          ┃
 //!                         ╭ Acceptor A1 ───────╮
 //! ```
@@ -50,14 +50,16 @@ impl Route {
         let far_box =
             layout.boxes_across_one_lane(column.process, far_end).map(|[_, far_box]| far_box);
 
-        let x = column.wire_x(kind);
+        let x = column.wire_x(kind, envelope);
         let far_x = match far_box {
             None => x,
             // The branches of a broadcast share a trunk, in the middle of their sender.
             Some(far_box) if matches!(kind, WireKind::Broadcast | WireKind::CenteredBroadcast) => {
                 far_box.x + far_box.width / 2
             }
-            Some(far_box) if !waits_at_sender => x.clamp(far_box.x + 1, far_box.right() - 2),
+            Some(far_box) if !waits_at_sender || kind == WireKind::Unobtrusive => {
+                x.clamp(far_box.x + 1, far_box.right() - 2)
+            }
             // Once delivered, the label starts at the arrowhead, and needs room to the right of it.
             Some(far_box) => {
                 let has_room = !label.message.is_just_delivered()

@@ -168,8 +168,9 @@ impl<'a> Stack<'a> {
             self.dots = Some((row, Rect { width, ..area }));
             return;
         }
-        let claim_to_room =
-            |spot: &&LabelSpot<'_>| (spot.label.is_highlighted(), spot.label.compact_width());
+        let claim_to_room = |spot: &&LabelSpot<'_>| {
+            (spot.label.is_highlighted(), spot.label.message.is_next, spot.label.compact_width())
+        };
         let Some(index) = self.spots.iter().position_min_by_key(claim_to_room) else {
             self.dots_without_row = dots;
             return;

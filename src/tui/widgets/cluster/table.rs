@@ -389,7 +389,9 @@ impl<'a> CellMessages<'a> {
         };
         // List a delivered message only if it is highlighted or takes no room from a field.
         let is_listed = |label: &MessageLabel<'_>| {
-            !label.message.is_just_delivered() || label.is_highlighted() || label.fits(spare_width)
+            !label.message.is_just_delivered()
+                || label.message.prominence == Prominence::Highlighted
+                || label.fits(spare_width)
         };
         let mut labels: Vec<_> = picture
             .messages

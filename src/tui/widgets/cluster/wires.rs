@@ -35,6 +35,10 @@ impl Wire {
         })
     }
 
+    pub(super) fn meets(&self, other: &Self) -> bool {
+        self.areas().any(|area| other.areas().any(|other_area| area.intersects(other_area)))
+    }
+
     /// Draws `wires`, with junctions where the branches of a broadcast meet.
     pub(super) fn draw_all(wires: &[Self], buf: &mut Buffer) {
         let mut junctions: BTreeMap<Position, Borders> = BTreeMap::new();
