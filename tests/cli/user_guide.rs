@@ -56,7 +56,7 @@ fn colon_examples_can_be_pasted_whether_or_not_the_prompt_is_open() {
         tui.enter(keys, line);
         assert!(!tui.app.did_last_operation_fail(), "{}", tui.text());
         if line.contains("reach") {
-            let verdict = tui.app.notice().unwrap();
+            let verdict = tui.verdict_or_error();
             assert!(verdict.starts_with("Yes") || verdict.starts_with("No."), "{verdict}");
         }
     }

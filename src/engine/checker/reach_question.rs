@@ -14,8 +14,10 @@ use std::fmt;
 use itertools::Itertools;
 
 use super::ballot_search::is_plain_paxos;
+use super::reason::Reason;
 use super::run_builder::build_run_from_summaries;
 use super::summary::summarize_ballots;
+use crate::engine::narration::{ViewOptions, VoteGrid};
 use crate::engine::protocol::{
     Ballot, Bug, Cluster, LeaderId, LeaderStart, ProtocolContext, ProtocolOptions,
 };
@@ -113,6 +115,25 @@ impl ReachQuestion {
     ) -> Self {
         let context = ProtocolContext::new(setup.cluster, setup.options.clone());
         Self { wanted: with_command_ids(votes, context), fresh_start: Some(setup), numbering }
+    }
+
+    /// Returns the grid for a "No" with `reason`: the first slot's votes in `start`, and those that
+    /// the question supposes. The ballots are written as in the question.
+    ///
+    /// Returns `None` if the question takes a vote back, as `A0 none` may. A grid can't show that.
+    pub fn unreachable_votes(&self, start: &State, reason: Option<&Reason>) -> Option<VoteGrid> {
+        if matches!(reason, Some(Reason::AlreadyVoted { .. })) {
+            return None;
+        }
+        let view = ViewOptions::default().with_colored_command_names();
+        let slot = start.world.context().options.first_slot;
+        let mut grid = VoteGrid::with_supposed_votes(&view, start, slot, &self.wanted.votes(slot));
+        for row in &mut grid.rows {
+            let ballot = format_ballot(row.pvalue.ballot, self.numbering);
+            row.label = format!("{ballot} {}", view.command_name(row.pvalue.command));
+            row.is_impossible = reason.and_then(Reason::impossible_pvalue) == Some(row.pvalue);
+        }
+        Some(grid).filter(VoteGrid::has_supposed_votes)
     }
 
     /// Rebuilds `actions`, a run that was found for a question in whole numbers, so that it is

@@ -169,6 +169,27 @@ pub struct BallotRange {
 }
 
 impl Reason {
+    /// Returns the pvalue that can't get the votes that were asked for, if the reason names one.
+    pub(super) const fn impossible_pvalue(&self) -> Option<PValue> {
+        match *self {
+            Self::AlreadyProposed { asked, .. }
+            | Self::AlreadyAdopted { asked, .. }
+            | Self::BallotAbandoned(asked)
+            | Self::NoMoreP2a { asked, .. }
+            | Self::Chosen { asked, .. }
+            | Self::EveryQuorumReports { asked, .. }
+            | Self::NoQuorumLeft { asked, .. }
+            | Self::LeaderKeepsOwnProposal { asked, .. } => Some(asked),
+            Self::SlotTaken(..)
+            | Self::AlreadyPerformed(_)
+            | Self::StandbyAcceptor(_)
+            | Self::TwoCommandsInBallot(_)
+            | Self::AlreadyVoted { .. }
+            | Self::TooManyCommands(_)
+            | Self::TooManyCommandsAboveRange { .. } => None,
+        }
+    }
+
     /// Returns the simplest reason why no run from `start` reaches `goal`, if one is known.
     pub fn find(start: &State, goal: &Goal) -> Option<Self> {
         if let Some((slot, command)) = goal.other_chosen_command(start) {

@@ -11,7 +11,7 @@
 use std::collections::BTreeSet;
 
 use super::{HideableConcept, ViewOptions};
-use crate::engine::protocol::{AcceptorId, CommandId, PValue, Replica, Slot};
+use crate::engine::protocol::{AcceptorId, AcceptorSet, CommandId, PValue, Replica, Slot};
 use crate::engine::sim::{History, State};
 
 /// The pvalues of one slot, each with the acceptors that have ever accepted it.
@@ -36,33 +36,62 @@ pub struct PValueVoteRow {
     pub label: String,
     /// Whether each acceptor has accepted it, indexed by acceptor.
     pub accepted_by: Vec<bool>,
+    /// The acceptors that have not accepted it, but have in a state that the user has asked about.
+    pub supposed_voters: AcceptorSet,
+    /// Whether those supposed votes are the reason why that state can't be reached.
+    pub is_impossible: bool,
     /// Whether each acceptor has promised a higher ballot. All `false` if the view hides that.
     pub promised_higher_by: Vec<bool>,
-    /// Whether a quorum has accepted the pvalue. Always `false` if the view hides what is chosen.
+    /// Whether a quorum has accepted the pvalue. Supposed voters count. Always `false` if the view
+    /// hides what is chosen.
     pub is_chosen: bool,
 }
 
 impl VoteGrid {
     /// Returns the grid for `slot`. The cost depends only on the number of ballots in that slot.
     pub fn new(view: &ViewOptions, state: &State, slot: Slot) -> Self {
+        Self::with_supposed_votes(view, state, slot, &[])
+    }
+
+    /// Like [`Self::new`], but adds the `supposed` votes for `slot`, which the model checker has
+    /// found to be unreachable from `state`.
+    pub fn with_supposed_votes(
+        view: &ViewOptions,
+        state: &State,
+        slot: Slot,
+        supposed: &[(PValue, AcceptorId)],
+    ) -> Self {
         let (world, history) = (&state.world, state.history());
         let acceptors: Vec<_> = world.cluster().acceptors().collect();
         let shows_chosen = view.shows_concept(HideableConcept::Chosen);
         let shows_promises = view.shows_concept(HideableConcept::PromisesInVoteGrid);
         let row_of = |pvalue: PValue| {
             let voters = history.voters(&pvalue);
+            let is_supposed =
+                |&id: &AcceptorId| supposed.contains(&(pvalue, id)) && !voters.contains(id);
+            let supposed_voters: AcceptorSet =
+                acceptors.iter().copied().filter(is_supposed).collect();
+            let is_chosen = if supposed_voters.count() == 0 {
+                history.is_pvalue_chosen(&pvalue)
+            } else {
+                let has_voted = |id| voters.contains(id) || supposed_voters.contains(id);
+                history.quorum_for_slot(slot).with_replies_where(has_voted).is_reached()
+            };
             let has_promised_higher =
                 |&id| shows_promises && world.promised_ballot(id) > Some(pvalue.ballot);
             PValueVoteRow {
                 pvalue,
                 label: format!("{} {}", pvalue.ballot, view.command_name(pvalue.command)),
                 accepted_by: acceptors.iter().map(|&id| voters.contains(id)).collect(),
+                supposed_voters,
+                is_impossible: false,
                 promised_higher_by: acceptors.iter().map(has_promised_higher).collect(),
-                is_chosen: shows_chosen && history.is_pvalue_chosen(&pvalue),
+                is_chosen: shows_chosen && is_chosen,
             }
         };
-        let pvalues: BTreeSet<PValue> =
+        let mut pvalues: BTreeSet<PValue> =
             history.votes_in_slot(slot).map(|(pvalue, _)| *pvalue).collect();
+        pvalues.extend(supposed.iter().map(|(pvalue, _)| pvalue));
         let rows: Vec<_> = pvalues.into_iter().rev().map(row_of).collect();
         Self {
             slot,
@@ -70,6 +99,11 @@ impl VoteGrid {
             shows_not_chosen_caption: shows_chosen && rows.iter().all(|row| !row.is_chosen),
             rows,
         }
+    }
+
+    /// Returns `true` if any of the votes is only supposed.
+    pub fn has_supposed_votes(&self) -> bool {
+        self.rows.iter().any(|row| row.supposed_voters.count() > 0)
     }
 }
 

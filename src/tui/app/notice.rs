@@ -1,11 +1,14 @@
 //! The *notice*: a line or two of feedback that stays on screen until the next key press.
 
 use super::input::Key;
+use crate::engine::narration::VoteGrid;
 
 /// The text of a notice, which ↑ and ↓ scroll if it doesn't fit. The default is no notice.
 #[derive(Default)]
-pub(super) struct Notice {
+pub(crate) struct Notice {
     text: Option<String>,
+    /// The votes that the text is about, if it is the model checker's "No" to them.
+    unreachable_votes: Option<VoteGrid>,
     /// Whether the text says why an input was refused.
     is_rejection: bool,
     /// The number of lines that have been scrolled out of view.
@@ -21,6 +24,14 @@ impl Notice {
 
     pub(super) fn rejection(text: String) -> Self {
         Self { is_rejection: true, ..Self::new(text) }
+    }
+
+    pub(super) fn with_unreachable_votes(text: String, votes: Option<VoteGrid>) -> Self {
+        Self { unreachable_votes: votes, ..Self::new(text) }
+    }
+
+    pub(super) const fn unreachable_votes(&self) -> Option<&VoteGrid> {
+        self.unreachable_votes.as_ref()
     }
 
     pub(super) const fn is_rejection(&self) -> bool {

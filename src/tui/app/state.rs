@@ -24,7 +24,7 @@ use super::notice::Notice;
 use super::overlay::lists::{
     delete_run_picker, replace_file_picker, saved_run_picker, start_over_picker,
 };
-use super::overlay::{HelpScreen, Overlay, OverlayHost, menus};
+use super::overlay::{HelpScreen, Overlay, OverlayHost, SearchResult, menus};
 use super::panel::{PanelFit, PanelSize, PanelState, PanelTab};
 use super::session::free_play::options::unsafe_settings_reminder;
 use super::session::free_play::{FreePlay, navigation};
@@ -185,7 +185,7 @@ impl App {
         self.animator.tick(elapsed);
         let before = self.session().map(StepAndFrame::of);
         let result = if let Some(search_result) = self.overlays.advance_search() {
-            open::search_result(&mut self.workspace, search_result)
+            self.show_search_result(search_result)
         } else if !self.is_session_covered()
             && let Ok(session) = self.workspace.session_mut()
         {
@@ -196,6 +196,11 @@ impl App {
         self.animate_step_from(before);
         self.workspace.tick(elapsed);
         self.finish_update(result)
+    }
+
+    fn show_search_result(&mut self, result: SearchResult) -> UpdateResult {
+        self.notice = open::search_result(&mut self.workspace, result)?;
+        Ok(FollowUp::Nothing)
     }
 
     /// Clears what the previous input left on screen, runs `handler`, and then animates and saves.
@@ -708,6 +713,12 @@ impl App {
         self.notice.text()
     }
 
+    /// Returns the votes that the [notice](Self::notice) is about, if it says that they can't
+    /// happen.
+    pub const fn unreachable_votes(&self) -> Option<&VoteGrid> {
+        self.notice.unreachable_votes()
+    }
+
     /// Returns the open menu or prompt.
     pub const fn overlay(&self) -> Option<&Overlay> {
         self.overlays.current()
@@ -759,21 +770,23 @@ impl App {
             .overlay()
             .map(|overlay| overlay.explanation_lines(self.input_device, scene))
             .unwrap_or_default();
-        let mut lines = match scene {
-            _ if !explanation.is_empty() => explanation
-                .into_iter()
-                .map(|text| StatusLine::new(StatusLineTopic::Explanation, text))
-                .collect(),
-            Some(scene) => scene.narration.clone(),
-            None => Vec::new(),
+        let explanation_line = |text: &String| {
+            StatusLine::new(StatusLineTopic::Explanation, self.with_key_names(text))
         };
-        for line in &mut lines {
-            line.text = self.with_key_names(&line.text);
-        }
+        let mut lines = match scene {
+            Some(scene) if explanation.is_empty() => self.narration_of(scene),
+            Some(_) | None => explanation.iter().map(explanation_line).collect(),
+        };
         let notice = self.notice.scrolled_text().or_else(|| self.workspace.failed_reload_notice());
         lines.retain(|line| Some(&line.text) != notice.as_ref());
         lines.extend(notice.map(|notice| StatusLine::new(StatusLineTopic::Notice, notice)));
         lines
+    }
+
+    /// Returns the status lines of `scene` alone, without those of an overlay or a notice.
+    pub fn narration_of(&self, scene: &Scene<'_>) -> Vec<StatusLine> {
+        let lines = scene.narration.iter();
+        lines.map(|line| StatusLine::new(line.topic, self.with_key_names(&line.text))).collect()
     }
 
     /// Replaces each `<kbd>…</kbd>` in `text` with the name of that key.

@@ -30,7 +30,7 @@ fn names(tui: &Tui) -> Vec<String> {
 
 /// Enters `line` on the command line, and returns the app's feedback.
 fn notice_after(tui: &mut Tui, line: &str) -> String {
-    tui.enter(":", line).app.notice().unwrap().to_owned()
+    tui.enter(":", line).verdict_or_error()
 }
 
 fn run_of(scenario: &str) -> RunTree {

@@ -40,7 +40,7 @@ fn ask(tui: &mut Tui, goal: &str) -> String {
 
 /// Returns the app's feedback to the last input: a verdict or an error.
 fn notice(tui: &Tui) -> String {
-    tui.app.notice().unwrap().to_owned()
+    tui.verdict_or_error()
 }
 
 #[track_caller]

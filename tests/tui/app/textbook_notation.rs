@@ -11,7 +11,7 @@ use crate::tui::fixtures::{sandbox, sandbox_after};
 
 /// Enters `line` on the command line, and returns the app's feedback: a verdict or an error.
 fn notice_after(tui: &mut Tui, line: &str) -> String {
-    tui.enter(":", line).app.notice().unwrap().to_owned()
+    tui.enter(":", line).verdict_or_error()
 }
 
 #[test]

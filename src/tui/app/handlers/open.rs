@@ -7,6 +7,7 @@ use crate::engine::syntax::Lesson;
 use crate::tui::app::availability::unsafe_setting_to_demonstrate;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
+use crate::tui::app::notice::Notice;
 use crate::tui::app::overlay::SearchResult;
 use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::{FreePlay, experiment, options};
@@ -88,16 +89,19 @@ pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputE
     Ok(())
 }
 
-/// Shows the verdict of the model checker, and opens the run that it has found, if any.
-pub(crate) fn search_result(workspace: &mut Workspace, result: SearchResult) -> UpdateResult {
+/// Returns the verdict of the model checker, and opens the run that it has found, if any.
+pub(crate) fn search_result(
+    workspace: &mut Workspace,
+    result: SearchResult,
+) -> Result<Notice, InputError> {
     match result {
         SearchResult::Run { verdict, title, run, plan } => {
             let found = workspace.session()?.read_as_free_play(|play| {
                 experiment::found_run(play, &title, &run, &plan, verdict.clone())
             })?;
             workspace.push(found.into());
-            Ok(FollowUp::Notice(verdict))
+            Ok(Notice::new(verdict))
         }
-        SearchResult::Text(verdict) => Ok(FollowUp::Notice(verdict)),
+        SearchResult::Answer { text, votes } => Ok(Notice::with_unreachable_votes(text, votes)),
     }
 }

@@ -10,7 +10,7 @@ use itertools::{Itertools, chain};
 use crate::engine::checker::{
     Goal, ReachQuestion, ReachabilityCheck, Verdict, VerdictText, VerdictWriter,
 };
-use crate::engine::narration::ViewOptions;
+use crate::engine::narration::{ViewOptions, VoteGrid};
 use crate::engine::protocol::Slot;
 use crate::engine::sim::{Action, Pattern, Predicate, SetupError};
 use crate::engine::timeline::{Plan, RunTree};
@@ -36,8 +36,9 @@ pub struct ReachabilitySearch {
 pub(crate) enum SearchResult {
     /// The goal is reachable: the steps of `plan` lead to it from the current state of `run`.
     Run { verdict: String, title: String, run: Box<RunTree>, plan: Plan },
-    /// The verdict, if there is no run to show.
-    Text(String),
+    /// There is no run to show. The `text` has the question and the verdict. After a "No" to a
+    /// `reach` question, `votes` has the votes that the verdict is about.
+    Answer { text: String, votes: Option<VoteGrid> },
 }
 
 impl ReachabilitySearch {
@@ -63,9 +64,12 @@ impl ReachabilitySearch {
     }
 
     pub(super) fn progress_line(&self) -> String {
-        let goal = &self.described_goal.text;
         let states = format_count(self.check.state_count(), "state", "states");
-        format!("Can it happen that {goal}? Searching… {states} so far.")
+        format!("{} Searching… {states} so far.", self.question())
+    }
+
+    fn question(&self) -> String {
+        format!("Can it happen that {}?", self.described_goal.text)
     }
 
     /// Runs the search for one time slice, and returns the result if the search has ended.
@@ -76,12 +80,16 @@ impl ReachabilitySearch {
         }
         let mut text = self.verdict_writer().write(&verdict);
         text.summary += &self.note_on_fresh_start(&verdict);
-        if let Verdict::Yes(actions) = verdict
-            && !actions.is_empty()
-        {
-            return Some(self.result_with_run(actions, text));
-        }
-        Some(SearchResult::Text(text.summary))
+        let votes = match (verdict, &self.described_goal.reach_question) {
+            (Verdict::Yes(actions), _) if !actions.is_empty() => {
+                return Some(self.result_with_run(actions, text));
+            }
+            (Verdict::No(reason), Some(question)) => {
+                question.unreachable_votes(self.run.state(), reason.as_ref())
+            }
+            _ => None,
+        };
+        Some(SearchResult::Answer { text: format!("{}\n{}", self.question(), text.summary), votes })
     }
 
     /// If possible, replaces `actions` with a run that is easier to follow, in which each command

@@ -9,8 +9,10 @@
 //! ```
 //!
 //! A row starts with its *label*, such as `R0` or `0.0 A`. The *tag* "chosen" may end a vote row. A
-//! `✗` means that the acceptor has not voted in that ballot, and has promised a higher one.
+//! `✗` means that the acceptor has not voted in that ballot, and has promised a higher one. A `✓?`
+//! is a vote that the user has supposed, in a question to which the model checker has said "No".
 
+use itertools::izip;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
 use ratatui::style::Style;
@@ -18,7 +20,7 @@ use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::Widget;
 
 use crate::engine::narration::{HideableConcept, LogCell, LogGrid, PValueVoteRow, VoteGrid};
-use crate::engine::protocol::CommandId;
+use crate::engine::protocol::{AcceptorId, CommandId};
 use crate::engine::wording::{comma_separated, truncate};
 use crate::tui::scene::RunHistory;
 use crate::tui::widgets::text::{
@@ -39,6 +41,7 @@ const MAX_VOTE_CELL_WIDTH: u16 = 4;
 /// Fits the vote grid's heading.
 const MIN_VOTE_GRID_WIDTH: u16 = 22;
 const TAG_WIDTH: u16 = " chosen".len() as u16;
+const IMPOSSIBLE_TAG: &str = " impossible ";
 /// Precedes the first slot of a new configuration.
 const RECONFIGURATION_MARK: char = '▸';
 /// The heading and the row of acceptor names.
@@ -198,14 +201,19 @@ impl VoteGrid {
     /// Returns the minimum size that fits every ballot.
     pub(crate) fn min_size(&self) -> Size {
         let acceptors = self.acceptors.len() as u16;
-        let width = self.label_width() + acceptors * MAX_VOTE_CELL_WIDTH + TAG_WIDTH;
+        let tag_width =
+            if self.has_supposed_votes() { display_width(IMPOSSIBLE_TAG) } else { TAG_WIDTH };
+        let width = self.label_width() + acceptors * MAX_VOTE_CELL_WIDTH + tag_width;
         let footer_rows = u16::from(self.footer().is_some());
         let height = VOTE_HEADER_ROWS + self.rows.len() as u16 + footer_rows;
-        Size::new(width.max(MIN_VOTE_GRID_WIDTH), height)
+        let footer_width = self.footer().map_or(0, display_width);
+        Size::new(width.max(footer_width).max(MIN_VOTE_GRID_WIDTH), height)
     }
 
-    const fn footer(&self) -> Option<&'static str> {
-        if self.rows.is_empty() {
+    fn footer(&self) -> Option<&'static str> {
+        if self.has_supposed_votes() {
+            Some("✓? = a vote that you supposed")
+        } else if self.rows.is_empty() {
             Some("no votes yet")
         } else if self.shows_not_chosen_caption {
             Some("not chosen")
@@ -248,8 +256,10 @@ impl VoteGrid {
         let title = format!("Slot {}: accepted by", self.slot);
         let mut lines = vec![heading_line(&title, size.width), names];
         for row in rows {
-            let mut line = vote_row(row, label_width, cell_width);
-            if row.is_chosen && !is_tag_below {
+            let mut line = vote_row(row, &self.acceptors, label_width, cell_width);
+            if row.is_impossible {
+                line.push_span(Span::styled(IMPOSSIBLE_TAG, theme::REJECTION_FILL));
+            } else if row.is_chosen && !is_tag_below {
                 line.push_span(Span::styled("chosen", BOLD));
             }
             lines.push(line);
@@ -273,7 +283,12 @@ impl VoteGrid {
     }
 }
 
-fn vote_row(row: &PValueVoteRow, label_width: u16, cell_width: u16) -> Line<'static> {
+fn vote_row(
+    row: &PValueVoteRow,
+    acceptors: &[AcceptorId],
+    label_width: u16,
+    cell_width: u16,
+) -> Line<'static> {
     let label = truncate(&row.label, label_width - 1);
     let mut line = highlight_notation(&label, PLAIN);
     pad_to_width(&mut line, label_width);
@@ -282,9 +297,13 @@ fn vote_row(row: &PValueVoteRow, label_width: u16, cell_width: u16) -> Line<'sta
     } else {
         theme::command_colors(row.pvalue.command).as_text()
     };
-    for (has_promised_higher, has_accepted) in row.promised_higher_by.iter().zip(&row.accepted_by) {
+    for (id, has_promised_higher, has_accepted) in
+        izip!(acceptors, &row.promised_higher_by, &row.accepted_by)
+    {
         line.extend(if *has_accepted {
             centered_cell("✓", cell_width, vote_style)
+        } else if row.supposed_voters.contains(*id) {
+            centered_cell("✓?", cell_width, vote_style)
         } else if *has_promised_higher {
             centered_cell("✗", cell_width, FAULT)
         } else {

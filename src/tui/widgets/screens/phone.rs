@@ -113,7 +113,7 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
             log_grid(&scene.history, size).render(area, buf);
         }));
     }
-    if let Some(grid) = &scene.votes {
+    if let Some(grid) = app.unreachable_votes().or(scene.votes.as_ref()) {
         let size = grid.min_size();
         sections.push(PhoneSection::render_fixed_width(size, |area, buf, _| {
             grid.render(area, buf);
