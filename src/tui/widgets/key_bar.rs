@@ -1,5 +1,5 @@
 //! Draws the *key bar*, the bottom row of the screen. Each `[key] label` in it is a *hint*. While
-//! the user types, an input field takes the left of the row.
+//! the user types, an input field takes the left of the row, unless it is in a popup.
 //!
 //! ```text
 //! [Space] step  [←] back  [f] faults         [?] help  [q] home
@@ -11,9 +11,9 @@ use ratatui::layout::{Constraint, Layout, Margin, Position, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Paragraph, Widget};
 
-use super::ClickAreas;
 use super::text::{clipped_column_areas, display_width};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
+use super::{ClickAreas, OverlayPlace};
 use crate::tui::app::{
     App, AppCommand, ClickTarget, KeyAvailability, KeyHint, Menu, Move, Overlay, TextInput,
 };
@@ -29,6 +29,7 @@ pub(super) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAr
     let mut hints = app.key_hints();
     if let Some(overlay) = app.overlay()
         && let Some(input) = overlay.text_input()
+        && OverlayPlace::of(app) != Some(OverlayPlace::Popup)
     {
         // Leave out the hint for ↑ and ↓, to make room for the input field.
         hints.retain(|hint| hint.command != AppCommand::Move(Move::Up));
@@ -66,7 +67,7 @@ const fn is_always_shown(hint: &KeyHint) -> bool {
 }
 
 /// Splits `row` into a free area and, at its right end, the area for `hints`.
-pub(super) fn split_off_hint_area(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
+fn split_off_hint_area(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
     Layout::horizontal([
         Constraint::Fill(1),
         Constraint::Length(total_hints_width(hints, USUAL_GAP)),
@@ -94,23 +95,15 @@ fn draw_hints(hints: &[KeyHint], gap: u16, area: Rect, buf: &mut Buffer, clicks:
     }
 }
 
-/// Draws `hint` at the left of `area`, and returns the part that it covers.
-pub(super) fn draw_hint(
-    hint: &KeyHint,
-    mut area: Rect,
-    buf: &mut Buffer,
-    clicks: &mut ClickAreas,
-) -> Rect {
-    area.width = area.width.min(hint_width(hint));
+fn draw_hint(hint: &KeyHint, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     hint_line(hint).render(area, buf);
     if let Some(key) = hint.key_sent_on_click() {
         clicks.push((area, ClickTarget::Key(key)));
     }
-    area
 }
 
 /// Returns the width of [`hint_line`] without building the line, because this is called often.
-pub(super) fn hint_width(hint: &KeyHint) -> u16 {
+fn hint_width(hint: &KeyHint) -> u16 {
     display_width(&hint.keys) + "[] ".len() as u16 + display_width(&hint.label)
 }
 
@@ -118,7 +111,8 @@ fn total_hints_width(hints: &[KeyHint], gap: u16) -> u16 {
     hints.iter().map(|hint| hint_width(hint) + gap).sum::<u16>().saturating_sub(gap)
 }
 
-fn draw_input(overlay: &Overlay, input: &TextInput, area: Rect, buf: &mut Buffer) {
+/// Draws the text field `input` of `overlay`, with its prompt and its cursor.
+pub(super) fn draw_input(overlay: &Overlay, input: &TextInput, area: Rect, buf: &mut Buffer) {
     let (prompt, placeholder) = match overlay {
         Overlay::CommandLine(line) => (line.prompt(), line.default_input().unwrap_or_default()),
         _ => ("/ ".to_owned(), "type to filter, ↑↓ to select".to_owned()),

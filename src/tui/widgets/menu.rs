@@ -1,96 +1,132 @@
 //! Draws the menus: the options, the fault menu, and the pickers (lists that typing filters).
+//! Over a run, a menu is a popup:
 //!
 //! ```text
-//! Options ──────────────── 1 of 36      the title
-//! Cluster                               the heading of a group
-//!  Acceptors                 ◂ 3 ▸      the selected row: its label and its value
-//!  Phase 1 quorum       majority
+//! ┏ Turn a bug on or off ━━━━━━━━━━━━━━━━━━━━ 1 of 31 ┓   the title
+//! ┃ / type to filter                                  ┃   the filter
+//! ┃ Breaks agreement: crashes       │ amnesia: An     ┃   a group's heading, and the details
+//! ┃  An acceptor forgets…       off │ acceptor loses… ┃   a row: its label and its value
+//! ┃ (an explanation or a notice)                      ┃   the footer
+//! ┗━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━┛
 //! ```
 
+use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Constraint, Flex, Layout, Margin, Rect};
+use ratatui::layout::Constraint::{Fill, Length, Max};
+use ratatui::layout::{Layout, Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
-use super::key_bar::{draw_hint, draw_hint_row, hint_width, split_off_hint_area};
-use super::text::{display_width, draw_lines, heading_line, markdown_rows, nth_row};
+use super::key_bar::draw_input;
+use super::status_lines::style_status_text;
+use super::text::{display_width, draw_lines, heading_line, markdown_rows, wrap_line};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
-use super::{ClickAreas, help};
+use super::{ClickAreas, help, popup};
 use crate::engine::wording::truncate;
 use crate::tui::app::{
-    AppCommand, ClickTarget, FaultMenu, InputDevice, KeyHint, Menu, OptionsMenu, Overlay, Picker,
-    PickerEntry,
+    App, ClickTarget, FaultMenu, InputDevice, OptionsMenu, Overlay, Picker, PickerEntry,
 };
 
-/// Minimum width for showing the selected entry's details beside the list instead of below it.
-const MIN_WIDTH_FOR_DETAILS_BESIDE: u16 = 76;
-const MIN_DETAIL_ROWS: u16 = 4;
-const MAX_OPTIONS_WIDTH: u16 = 48;
+/// The width of a popup's contents, unless a row or the title needs more.
+const POPUP_WIDTH: u16 = 74;
+/// Keeps each option's value near its label.
+const OPTIONS_WIDTH: u16 = 48;
+/// A popup leaves this many rows of the picture in sight, even if its list then has to scroll.
+const MIN_ROWS_AROUND_POPUP: u16 = 4;
+/// A rule, and three rows of explanation. Most fit, so the list keeps its height while browsing.
+const EXPLANATION_ROWS: u16 = 4;
+/// The fault menu has this many groups in each of its columns, so that it needn't scroll.
+const FAULT_GROUPS_PER_COLUMN: usize = 2;
 
-pub(super) fn draw_overlay(
+pub(super) fn draw_full_screen(
     overlay: &Overlay,
     area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
-    match overlay {
-        Overlay::Help(help_overlay) => help::draw(help_overlay.page(), area, buf),
-        Overlay::FaultMenu(menu) => {
-            fault_menu_list(menu, InputDevice::Keyboard).draw(area, buf, clicks);
-        }
-        Overlay::Picker(picker) => draw_picker(picker, area, buf, clicks),
-        Overlay::Options(menu) => {
-            let area = Rect { width: area.width.min(MAX_OPTIONS_WIDTH), ..area };
-            options_list(menu, InputDevice::Keyboard).draw(area, buf, clicks);
-        }
-        Overlay::TargetPrompt(_) | Overlay::CommandLine(_) | Overlay::Search(_) => {}
+    if let Overlay::Help(help_overlay) = overlay {
+        help::draw(help_overlay.page(), area, buf);
+    } else if let Some(list) = list_of(overlay, InputDevice::Keyboard) {
+        let list_area = draw_details(overlay, area, buf);
+        list.draw(list_area, buf, clicks);
     }
 }
 
-/// Returns `true` if `overlay` covers the whole screen. A list with folders is too long to share
-/// the screen with a cluster.
-pub(super) fn is_full_screen_overlay(overlay: &Overlay) -> bool {
-    match overlay {
-        Overlay::Help(_) => true,
-        Overlay::Picker(picker) if picker.is_paged() => true,
-        Overlay::Picker(picker) => picker.entries().iter().any(PickerEntry::is_folder),
-        _ => false,
-    }
-}
-
-fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    let list = picker_list(picker);
-    if picker.entries().iter().all(|entry| entry.detail.is_empty()) {
-        list.draw(area, buf, clicks);
+/// Draws the open menu, if any, as a popup over `backdrop`.
+pub(super) fn draw_popup(app: &App, backdrop: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let Some(overlay) = app.overlay() else {
         return;
-    }
-    let (layout, block) = if area.width >= MIN_WIDTH_FOR_DETAILS_BESIDE {
-        let widths = [Constraint::Fill(3), Constraint::Fill(2)];
-        (
-            Layout::horizontal(widths).spacing(1),
-            Block::new().borders(Borders::LEFT).padding(Padding::left(1)),
-        )
-    } else {
-        let detail_rows = MIN_DETAIL_ROWS.max(area.height / 4);
-        let heights = [Constraint::Fill(1), Constraint::Length(detail_rows)];
-        (Layout::vertical(heights), Block::new().borders(Borders::TOP))
     };
-    let [list_area, detail_area] = layout.areas(area);
-    list.draw(list_area, buf, clicks);
+    let Some(list) = list_of(overlay, InputDevice::Keyboard) else {
+        return;
+    };
+    let (list_size, min_footer_rows) = match overlay {
+        Overlay::Picker(picker) => (unfiltered_size(picker), 0),
+        _ => (Size::new(POPUP_WIDTH, list.height()), EXPLANATION_ROWS),
+    };
+    let footer = footer_rows(app);
+    let footer_height = min_footer_rows.max(footer.len() as u16);
+    let filter_height = u16::from(overlay.text_input().is_some());
+    let height = list_size.height.saturating_add(filter_height + footer_height);
+    let size = popup::size_around(Size { height, ..list_size });
+    let max_height = backdrop.height - MIN_ROWS_AROUND_POPUP;
+    let area = backdrop.centered(Max(size.width), Max(size.height.min(max_height)));
+
+    let contents = popup::draw_frame(&list.title, area, backdrop, buf, clicks);
+    let [filter_area, body, footer_area] =
+        Layout::vertical([Length(filter_height), Fill(1), Length(footer_height)]).areas(contents);
+    if let Some(filter) = overlay.text_input() {
+        draw_input(overlay, filter, filter_area, buf);
+    }
+    let list_area = match overlay {
+        Overlay::Options(_) => Rect { width: OPTIONS_WIDTH, ..body },
+        _ => draw_details(overlay, body, buf),
+    };
+    list.draw_position(list_area.height, Rect { y: area.y, height: 1, ..contents }, buf);
+    list.draw_columns(list_area, buf, clicks);
+    draw_lines(footer, footer_area, buf);
+}
+
+/// Returns a rule, the open menu's explanation and the notice. Without those two, it is empty.
+fn footer_rows(app: &App) -> Vec<Line<'static>> {
+    let mut rows = Vec::new();
+    for line in app.status_lines(None) {
+        rows.extend(wrap_line(&style_status_text(line.topic, &line.text), POPUP_WIDTH));
+    }
+    if !rows.is_empty() {
+        rows.insert(0, heading_line("", POPUP_WIDTH));
+    }
+    rows
+}
+
+/// Returns the size that fits all entries of `picker`, so that typing doesn't resize its popup.
+fn unfiltered_size(picker: &Picker) -> Size {
+    let entries = picker.permanent_entries();
+    let widths =
+        entries.iter().map(|entry| display_width(&format!(" {} {}", entry.label, entry.status)));
+    let width = widths.fold(display_width(picker.heading()), u16::max);
+    let groups = entries.iter().map(|entry| &entry.group).filter(|group| !group.is_empty());
+    let height = entries.len() + groups.dedup().count();
+    Size::new(width.max(POPUP_WIDTH), u16::try_from(height).unwrap_or(u16::MAX))
+}
+
+/// Draws the selected entry's details at the right of `area`, if `overlay` is a picker that has
+/// any. Returns the room that is left for the list.
+fn draw_details(overlay: &Overlay, area: Rect, buf: &mut Buffer) -> Rect {
+    let Overlay::Picker(picker) = overlay else {
+        return area;
+    };
+    if picker.entries().iter().all(|entry| entry.detail.is_empty()) {
+        return area;
+    }
+    let [list_area, detail_area] = Layout::horizontal([Fill(3), Fill(2)]).spacing(1).areas(area);
+    let block = Block::new().borders(Borders::LEFT).padding(Padding::left(1));
     let text_area = block.inner(detail_area);
     block.border_style(DIM).render(detail_area, buf);
     let rows = markdown_rows(&picker.selected_detail(), text_area.width, 0);
     draw_lines(rows, text_area, buf);
-}
-
-/// Returns the width at which no row of `picker` is cut off, even rows that are now filtered out.
-pub(super) fn picker_width(picker: &Picker) -> u16 {
-    let widths = picker
-        .entries()
-        .iter()
-        .map(|entry| display_width(&format!(" {} {}", entry.label, entry.status)));
-    widths.max().unwrap_or(0)
+    list_area
 }
 
 /// Draws only the list, for touch screens, where a tap picks an entry immediately.
@@ -102,7 +138,7 @@ pub(super) fn draw_for_touch_screen(
 ) {
     match list_of(overlay, InputDevice::Touch) {
         Some(list) => list.draw(area, buf, clicks),
-        None => draw_overlay(overlay, area, buf, clicks),
+        None => draw_full_screen(overlay, area, buf, clicks),
     }
 }
 
@@ -135,6 +171,7 @@ fn picker_list(picker: &Picker) -> GroupedList {
         title: picker.heading().to_owned(),
         rows: rows.collect(),
         selected: picker.selected(),
+        groups_per_column: None,
     }
 }
 
@@ -167,7 +204,12 @@ fn options_list(menu: &OptionsMenu, device: InputDevice) -> GroupedList {
             click_target: ClickTarget::Row(index),
         }
     });
-    GroupedList { title: "Options".to_owned(), rows: rows.collect(), selected: menu.selected() }
+    GroupedList {
+        title: "Options".to_owned(),
+        rows: rows.collect(),
+        selected: menu.selected(),
+        groups_per_column: None,
+    }
 }
 
 /// A list that is scrolled so that the selected row is near the middle.
@@ -175,6 +217,8 @@ struct GroupedList {
     title: String,
     rows: Vec<ListRow>,
     selected: usize,
+    /// `None` for a single column.
+    groups_per_column: Option<usize>,
 }
 
 struct ListRow {
@@ -187,15 +231,45 @@ struct ListRow {
 }
 
 /// A line on screen.
+#[derive(Clone)]
 enum HeadingOrRow<'a> {
     Heading(&'a str),
     Row(usize, &'a ListRow),
 }
 
 impl GroupedList {
+    /// Draws the title, and the list below it.
     fn draw(&self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        let items = self.headings_and_rows();
-        let height = usize::from(area.height.saturating_sub(1));
+        let [title_row, body] = Layout::vertical([Length(1), Fill(1)]).areas(area);
+        heading_line(&self.title, area.width).render(title_row, buf);
+        self.draw_position(body.height, title_row, buf);
+        self.draw_columns(body, buf, clicks);
+    }
+
+    /// Writes `1 of 36` at the end of `title_row`, if the list has more than `visible_rows`.
+    fn draw_position(&self, visible_rows: u16, title_row: Rect, buf: &mut Buffer) {
+        if self.height() > visible_rows {
+            let position = format!(" {} of {} ", self.selected + 1, self.rows.len());
+            Line::from(Span::styled(position, DIM)).right_aligned().render(title_row, buf);
+        }
+    }
+
+    fn draw_columns(&self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        let columns = self.columns();
+        let areas = Layout::horizontal(vec![Fill(1); columns.len()]).split(area);
+        for (items, area) in columns.iter().zip(areas.iter()) {
+            self.draw_column(items, *area, buf, clicks);
+        }
+    }
+
+    fn draw_column(
+        &self,
+        items: &[HeadingOrRow<'_>],
+        area: Rect,
+        buf: &mut Buffer,
+        clicks: &mut ClickAreas,
+    ) {
+        let height = usize::from(area.height);
         let selected = items.iter().position(
             |item| matches!(item, HeadingOrRow::Row(index, _) if *index == self.selected),
         );
@@ -204,14 +278,7 @@ impl GroupedList {
             .saturating_sub(height / 2)
             .min(items.len().saturating_sub(height));
 
-        let title_row = nth_row(area, 0);
-        heading_line(&self.title, area.width).render(title_row, buf);
-        if items.len() > height {
-            let position =
-                Span::styled(format!(" {} of {}", self.selected + 1, self.rows.len()), DIM);
-            Line::from(position).right_aligned().render(title_row, buf);
-        }
-        for (item, row_area) in items.iter().skip(offset).zip(area.rows().skip(1)) {
+        for (item, row_area) in items.iter().skip(offset).zip(area.rows()) {
             match item {
                 HeadingOrRow::Heading(group) => {
                     Line::styled(truncate(group, area.width), BOLD).render(row_area, buf);
@@ -228,7 +295,7 @@ impl GroupedList {
     /// Returns the whole list, neither scrolled nor truncated. `>` marks the selected row.
     fn to_plain_text(&self) -> String {
         let mut lines = vec![self.title.clone()];
-        lines.extend(self.headings_and_rows().into_iter().map(|item| match item {
+        lines.extend(self.columns().into_iter().flatten().map(|item| match item {
             HeadingOrRow::Heading(group) => group.to_owned(),
             HeadingOrRow::Row(index, row) => {
                 let marker = if index == self.selected { '>' } else { ' ' };
@@ -239,17 +306,20 @@ impl GroupedList {
         lines.join("\n")
     }
 
-    fn headings_and_rows(&self) -> Vec<HeadingOrRow<'_>> {
-        let mut items = Vec::new();
-        let mut group = "";
-        for (index, row) in self.rows.iter().enumerate() {
-            if row.group != group {
-                group = &row.group;
-                items.push(HeadingOrRow::Heading(group));
-            }
-            items.push(HeadingOrRow::Row(index, row));
+    fn height(&self) -> u16 {
+        let tallest = self.columns().iter().map(Vec::len).max();
+        u16::try_from(tallest.unwrap_or(0)).unwrap_or(u16::MAX)
+    }
+
+    fn columns(&self) -> Vec<Vec<HeadingOrRow<'_>>> {
+        let mut groups = Vec::new();
+        for (heading, rows) in &self.rows.iter().enumerate().chunk_by(|(_, row)| &row.group) {
+            let heading = (!heading.is_empty()).then_some(HeadingOrRow::Heading(heading));
+            let rows = rows.map(|(index, row)| HeadingOrRow::Row(index, row));
+            groups.push(chain(heading, rows).collect_vec());
         }
-        items
+        let columns = groups.chunks(self.groups_per_column.unwrap_or(usize::MAX));
+        columns.map(|groups| groups.concat()).collect()
     }
 }
 
@@ -259,8 +329,6 @@ fn draw_row(row: &ListRow, style: Style, area: Rect, buf: &mut Buffer) {
     Line::styled(format!(" {label}"), style).render(area, buf);
     Line::from(row.value.as_str()).right_aligned().render(area, buf);
 }
-
-const FAULT_MENU_COLUMNS: usize = 6;
 
 fn fault_menu_list(menu: &FaultMenu, device: InputDevice) -> GroupedList {
     let rows = menu.rows().iter().map(|(binding, why_disabled)| ListRow {
@@ -273,39 +341,10 @@ fn fault_menu_list(menu: &FaultMenu, device: InputDevice) -> GroupedList {
         style: if why_disabled.is_some() { DIM } else { PLAIN },
         click_target: ClickTarget::Key(binding.key),
     });
-    GroupedList { title: "Faults".to_owned(), rows: rows.collect(), selected: menu.selected() }
-}
-
-/// Draws the menu in four lines, in place of the narration and the key bar.
-pub(super) fn draw_compact_fault_menu(
-    menu: &FaultMenu,
-    area: Rect,
-    buf: &mut Buffer,
-    clicks: &mut ClickAreas,
-) {
-    let area = area.inner(Margin::new(1, 0));
-    let help_and_cancel = vec![KeyHint::new(Menu::Help), KeyHint::new(AppCommand::Cancel)];
-    let [heading, _] = split_off_hint_area(nth_row(area, 0), &help_and_cancel);
-    heading_line("Faults: type the key, then the target", heading.width).render(heading, buf);
-    draw_hint_row(help_and_cancel, nth_row(area, 0), buf, clicks);
-    let hints: Vec<_> = menu
-        .rows()
-        .iter()
-        .map(|(binding, why_disabled)| {
-            KeyHint::new(binding.command.clone()).available_if(why_disabled.is_none())
-        })
-        .collect();
-    let widths = (0..FAULT_MENU_COLUMNS).map(|column| {
-        let cells = hints.iter().skip(column).step_by(FAULT_MENU_COLUMNS);
-        Constraint::Length(cells.map(hint_width).max().unwrap_or(0))
-    });
-    let columns = Layout::horizontal(widths).flex(Flex::SpaceBetween).split(area);
-    for (index, hint) in hints.into_iter().enumerate() {
-        let cell =
-            nth_row(columns[index % FAULT_MENU_COLUMNS], 1 + (index / FAULT_MENU_COLUMNS) as u16);
-        let cell = draw_hint(&hint, cell, buf, clicks);
-        if index == menu.selected() {
-            buf.set_style(cell, SELECTED);
-        }
+    GroupedList {
+        title: "Faults".to_owned(),
+        rows: rows.collect(),
+        selected: menu.selected(),
+        groups_per_column: (device == InputDevice::Keyboard).then_some(FAULT_GROUPS_PER_COLUMN),
     }
 }

@@ -13,6 +13,7 @@ mod key_bar;
 mod main_content;
 mod menu;
 mod panel;
+mod popup;
 pub mod screens;
 mod sequence;
 mod status_lines;
@@ -32,7 +33,7 @@ pub use sequence::figure::{Arrow, DiagramTooLong, SequenceFigure};
 pub use text::{buffer_to_string, cells_to_string, wrap_with_hanging_indent};
 pub use theme::{DisplayOptions, color_to_rgb};
 
-use crate::tui::app::{App, ClickTarget, PanelFit};
+use crate::tui::app::{App, ClickTarget, Overlay, PanelFit, Picker, PickerEntry};
 
 /// The smallest screen that can be drawn, in columns and rows.
 pub const MIN_SCREEN_SIZE: (u16, u16) = (80, 22);
@@ -80,6 +81,34 @@ impl RenderState {
     }
 }
 
+/// Where an overlay is drawn.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OverlayPlace {
+    FullScreen,
+    Popup,
+    /// In the narration and the key bar, because the user has to see the picture.
+    BelowPicture,
+}
+
+impl OverlayPlace {
+    /// Returns the place of the open overlay, if there is one.
+    fn of(app: &App) -> Option<Self> {
+        let is_long = |picker: &Picker| {
+            picker.is_paged() || picker.entries().iter().any(PickerEntry::is_folder)
+        };
+        Some(match app.overlay()? {
+            Overlay::Help(_) => Self::FullScreen,
+            Overlay::Picker(picker) if app.session().is_none() || is_long(picker) => {
+                Self::FullScreen
+            }
+            Overlay::Picker(_) | Overlay::Options(_) | Overlay::FaultMenu(_) => Self::Popup,
+            Overlay::TargetPrompt(_) | Overlay::CommandLine(_) | Overlay::Search(_) => {
+                Self::BelowPicture
+            }
+        })
+    }
+}
+
 /// Returns `true` if `area` is below [`MIN_SCREEN_SIZE`], so that [`draw`] only asks the user to
 /// enlarge the window.
 pub const fn is_too_small(area: Rect) -> bool {
@@ -105,7 +134,7 @@ pub fn draw(app: &App, display: DisplayOptions, area: Rect, buf: &mut Buffer) ->
 }
 
 fn draw_screen(app: &App, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
-    let covers_screen = app.overlay().is_some_and(menu::is_full_screen_overlay);
+    let covers_screen = OverlayPlace::of(app) == Some(OverlayPlace::FullScreen);
     if !covers_screen && let Some(scene) = app.scene_to_draw() {
         screens::run::draw(app, &scene, area, buf, state);
         return;
@@ -116,7 +145,7 @@ fn draw_screen(app: &App, area: Rect, buf: &mut Buffer, state: &mut RenderState)
     match app.overlay() {
         Some(overlay) => {
             let body = body.centered_horizontally(Constraint::Max(MAX_MENU_WIDTH));
-            menu::draw_overlay(overlay, body.inner(Margin::new(1, 0)), buf, clicks);
+            menu::draw_full_screen(overlay, body.inner(Margin::new(1, 0)), buf, clicks);
             status_lines::draw_notice(notice, text::nth_row(body, body.height - 1), buf);
         }
         None => screens::home::draw(app, body, buf, clicks),

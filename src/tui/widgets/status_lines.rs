@@ -6,7 +6,7 @@
 //! ```
 //!
 //! A *notice* is the feedback to a key press. Notices, an author's captions, explanations (of a
-//! menu or a stall) and safety violations are *urgent*: they may take more rows than the narration
+//! prompt or a stall) and safety violations are *urgent*: they may take more rows than the narration
 //! usually has.
 
 use ratatui::buffer::Buffer;
@@ -17,8 +17,8 @@ use ratatui::widgets::{Clear, Widget};
 use super::text::{
     display_width, draw_lines, highlight_notation, nth_row, wrap_with_hanging_indent,
 };
-use super::theme;
 use super::theme::{BOLD, DIM, PLAIN, VIOLATION};
+use super::{OverlayPlace, theme};
 use crate::engine::narration::without_comparison;
 use crate::engine::wording::truncate;
 use crate::tui::app::App;
@@ -50,13 +50,14 @@ pub(super) struct Narration {
 }
 
 impl Narration {
-    /// Fits the lines into `usual_height` rows at the bottom of `area`. Urgent lines may take more,
-    /// unless `usual_height` is 0.
+    /// Fits the lines into `usual_height` rows at the bottom of `area`. Urgent lines may take more.
     pub(super) fn new(app: &App, scene: &Scene<'_>, area: Size, usual_height: u16) -> Self {
         let wrap = |line| WrappedStatusLine::new(scene, line, area.width.saturating_sub(2));
-        let mut lines = match usual_height {
-            0 => Vec::new(),
-            _ => app.status_lines(Some(scene)),
+        // A popup has its explanation and the notice inside, so that nothing moves behind it.
+        let mut lines = if OverlayPlace::of(app) == Some(OverlayPlace::Popup) {
+            app.narration_of(scene)
+        } else {
+            app.status_lines(Some(scene))
         };
         lines.retain(|line| scene.narration_style.shows(line));
         let lines: Vec<_> = lines.iter().map(wrap).collect();

@@ -102,10 +102,10 @@ fn panel_names_only_the_keys_that_work_now() {
 }
 
 #[test]
-fn list_beside_the_cluster_widens_for_its_titles() {
+fn list_of_slides_has_room_for_their_titles() {
     let mut tui = slide(20, 1);
     tui.resize(160, 45).press("j").does_not_show("…");
-    tui.shows("Acceptor A0").shows("39 Questions");
+    tui.repeat("down", 19).does_not_show("…").shows("39 Questions");
 }
 
 #[test]

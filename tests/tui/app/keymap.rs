@@ -32,7 +32,7 @@ fn fault_menu_shows_and_explains_every_entry_on_the_smallest_screen() {
     let screen = tui.resize(80, 22).press("f").text();
     let Some(Overlay::FaultMenu(menu)) = tui.app.overlay() else { panic!("the menu is not open") };
     for (binding, _) in menu.rows().to_vec() {
-        let entry = format!("[{}] {}", binding.key, binding.label);
+        let entry = format!("[{}] {}", binding.key, binding.help);
         assert!(screen.contains(&entry), "{entry:?} is cut off:\n{screen}");
         assert_ne!(tui.app.status_lines(None)[0].text, "", "{entry}");
         tui.press("down");
@@ -66,7 +66,7 @@ fn rare_faults_need_the_fault_menu() {
 #[test]
 fn fault_menu_has_each_heading_once() {
     let text = sandbox().resize(120, 36).press("f").text();
-    for heading in ["Leaders\n", "Protocol\n"] {
+    for heading in ["Leaders ", "Protocol "] {
         assert_eq!(text.matches(heading).count(), 1, "{text}");
     }
 }

@@ -16,7 +16,9 @@ use paxoscope::tui::app::Key;
 use crate::common::screen::Tui;
 use crate::sample_in_debug_build;
 
-use crate::tui::fixtures::{sandbox, sandbox_after};
+use crate::tui::fixtures::{
+    DrawnScreen, cluster, sandbox, sandbox_after, slide, without_whitespace,
+};
 
 const PLAIN_NO: &str = "No. No order of messages and elections leads from here to";
 const HANDED_DIRECTLY: &str = "handed their commands directly";
@@ -583,4 +585,48 @@ fn last_caption_of_a_long_question_fits_on_the_screen() {
     tui.enter(":", "reach A0 1 apple, A1 2 banana, A2 3 cherry, A3 none, A4 none").press("end");
     let screen = tui.text().split_whitespace().join(" ");
     assert!(screen.contains(tui.run_tree().caption().unwrap()), "{}", tui.text());
+}
+
+#[track_caller]
+fn assert_has_grid_rows(tui: &Tui, rows: &[&str]) {
+    let screen = tui.text();
+    for row in rows {
+        assert!(without_whitespace(&screen).contains(&without_whitespace(row)), "{row}:\n{screen}");
+    }
+}
+
+#[test]
+fn negative_verdict_repeats_the_question_and_draws_its_votes_until_the_next_key() {
+    let mut timed = sandbox();
+    timed.press("t");
+    let partitioned = sandbox_after("partition L0 A0");
+    for mut tui in [sandbox(), timed, partitioned, slide(24, 1), Tui::sandbox(cluster(3, 5, 2))] {
+        tui.enter(":", "reach A0 0.0 A, A1 0.0 A, A2 1.0 B");
+        tui.shows("are A0 0.0 A, A1 0.0 A, A2 1.0 B?").shows("you supposed");
+        assert_has_grid_rows(&tui, &["1.0 B · · ✓? impossible", "0.0 A ✓? ✓? · chosen"]);
+        tui.press("esc").does_not_show("✓?");
+    }
+}
+
+#[test]
+fn supposed_votes_are_drawn_with_the_real_ones_unless_the_search_ignores_those() {
+    let mut tui = sandbox();
+    tui.press("> >").enter(":", "reach A0 1.0 B");
+    assert_eq!(DrawnScreen::of(&tui).labels().count(), 0, "a click would reach a hidden message");
+    assert_has_grid_rows(&tui, &["1.0 B ✓? · ·", "0.0 A ✓ ✓ · chosen"]);
+    tui.enter(":", "reach A0 1 X, A1 1 X, A2 2 Y").does_not_show("0.0 A");
+    assert_has_grid_rows(&tui, &["2 Y · · ✓? impossible", "1 X ✓? ✓? · chosen"]);
+}
+
+#[test]
+fn votes_that_only_a_crash_prevents_are_not_drawn_as_impossible() {
+    let mut tui = sandbox_after("crash A1; crash A2");
+    tui.enter(":", "reach A0 0.0 A").shows("No, not while").does_not_show("✓?");
+}
+
+#[test]
+fn question_that_takes_a_vote_back_gets_no_grid() {
+    let mut tui = sandbox();
+    tui.press("> >").enter(":", "reach A0 none, A1 none, A2 0.0 A");
+    tui.shows("No. A0 has already voted").does_not_show("✓?");
 }

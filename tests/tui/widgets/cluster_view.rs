@@ -82,13 +82,13 @@ fn every_node_is_on_the_standard_screen_for_up_to_9_acceptors_5_leaders_and_5_re
 }
 
 #[test]
-fn every_node_stays_on_screen_under_menus_and_panels() {
+fn every_node_stays_on_screen_under_prompts_and_panels() {
     for cluster in
         [cluster(3, 2, 2), cluster(5, 3, 2), cluster(9, 5, 5), Cluster::new_colocated(5, 1)]
     {
         let mut tui = Tui::sandbox(cluster);
         tui.apply("elect L0; deliver all");
-        for keys in ["f", "o", "j", "c", ":", "tab"] {
+        for keys in ["c", ":", "tab"] {
             assert_all_nodes_shown(tui.press(keys));
             tui.press("esc");
         }

@@ -13,5 +13,6 @@ mod lanes;
 mod messages;
 mod page_layout;
 mod page_panels;
+mod popups;
 mod sequence_diagram;
 mod snapshots;

@@ -206,7 +206,7 @@ pub struct TargetedCommand {
     pub(crate) label: &'static str,
     /// The entry in the help and the fault menu.
     pub(crate) help: &'static str,
-    /// The sentence below the fault menu.
+    /// The sentence in the fault menu.
     pub(crate) explanation: &'static str,
     /// The prompt for the target.
     pub(crate) question: &'static str,

@@ -188,7 +188,8 @@ impl Overlay {
         hints
     }
 
-    /// Returns the text that replaces the status lines below the cluster while the overlay is open.
+    /// Returns the text at the bottom of a menu, or the text that replaces the status lines below
+    /// the cluster while a prompt is open.
     pub(super) fn explanation_lines(
         &self,
         device: InputDevice,

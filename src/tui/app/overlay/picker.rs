@@ -200,6 +200,14 @@ impl Picker {
         &self.entries
     }
 
+    /// Returns [`Self::entries`] without the one that is made from the typed text, if any.
+    pub fn permanent_entries(&self) -> &[PickerEntry] {
+        match self.filter {
+            Some(_) => &self.entries[..self.documents.len()],
+            None => &self.entries,
+        }
+    }
+
     /// Returns the index of the selected entry among [`Self::visible_entries`].
     pub const fn selected(&self) -> usize {
         self.selected

@@ -19,8 +19,9 @@ use ratatui::layout::Constraint::{Fill, Length, Max};
 use ratatui::layout::{Layout, Margin, Rect, Size};
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
+use crate::engine::narration::VoteGrid;
 use crate::tui::app::{
-    App, AppCommand, KeyHint, Menu, Move, Overlay, PanelFit, PanelSize, PanelState, TextPanel,
+    App, AppCommand, KeyHint, Menu, Move, PanelFit, PanelSize, PanelState, TextPanel,
 };
 use crate::tui::scene::picture::Motion;
 use crate::tui::scene::{MainContent, NarrationStyle, Scene, TextPlacement};
@@ -36,14 +37,13 @@ use crate::tui::widgets::text_panel::TextPanelHeight;
 use crate::tui::widgets::theme::DIM;
 use crate::tui::widgets::{
     ClickAreas, DisplayOptions, RenderState, cluster, header, key_bar, main_content, menu, panel,
-    text_panel,
+    popup, text_panel,
 };
 
 /// Minimum screen height for a third line of narration.
 const MIN_HEIGHT_FOR_LONG_NARRATION: u16 = 30;
 /// Minimum panel width for showing the Sequence tab by default.
 const MIN_WIDTH_FOR_DEFAULT_SEQUENCE: u16 = 56;
-const COMPACT_FAULT_MENU_ROWS: u16 = 4;
 
 pub(crate) fn draw(
     app: &App,
@@ -61,35 +61,46 @@ pub(crate) fn draw(
         let width = boxes_in_widest_row(scene) * COMFORTABLE_BOX_WIDTH;
         area = area.centered(Max(width.max(MAX_SLIDE_SIZE.width)), Max(MAX_SLIDE_SIZE.height));
     }
-    // Without a side column, the fault menu takes the place of the narration and the keys.
-    let fault_menu = match app.overlay() {
-        Some(Overlay::FaultMenu(menu)) if !matches!(panel, PanelPlace::Side(_)) => Some(menu),
-        _ => None,
-    };
     let narration_rows = match scene.text_placement {
-        _ if fault_menu.is_some() => 0,
         Some(_) => 1 + u16::from(scene.narration_style == NarrationStyle::Labeled),
         None => 2 + u16::from(area.height >= MIN_HEIGHT_FOR_LONG_NARRATION),
     };
-    let key_rows = fault_menu.map_or(1, |_| COMPACT_FAULT_MENU_ROWS);
     let margin = u16::from(area.height >= MIN_HEIGHT_FOR_MARGINS);
-    let rows = Layout::vertical([Length(1), Fill(1), Length(key_rows)]);
-    let [top, mut main, keys] = rows.spacing(margin).areas(area);
+    let rows = Layout::vertical([Length(1), Fill(1), Length(1)]);
+    let [top, body, keys] = rows.spacing(margin).areas(area);
 
     header::draw(app, scene, top, buf);
+    let mut main = body;
     if let PanelPlace::Side(width) = panel {
         let column;
         [main, column] = Layout::horizontal([Fill(1), Length(width)]).areas(main);
         screen.draw_side_column(column, buf, state);
     }
-    screen.draw_main_area(narration_rows, area.height, main, buf, state);
-    match fault_menu {
-        Some(menu) => menu::draw_compact_fault_menu(menu, keys, buf, &mut state.clicks),
-        None => key_bar::draw(app, keys, buf, &mut state.clicks),
+    let narration = screen.draw_main_area(narration_rows, area.height, main, buf, state);
+    if let Some(votes) = app.unreachable_votes() {
+        let above_verdict = Rect { height: narration.y - body.y, ..body };
+        draw_unreachable_votes(votes, above_verdict, buf, &mut state.clicks);
     }
+    menu::draw_popup(app, body, buf, &mut state.clicks);
+    key_bar::draw(app, keys, buf, &mut state.clicks);
 }
 
-/// The place of the panel, or of a menu that replaces it.
+/// Draws `votes` in a popup, because the usual vote grid has room for few ballots, and many screens
+/// lack it. The popup is near the top, since the verdict may refer to the acceptors' boxes.
+fn draw_unreachable_votes(
+    votes: &VoteGrid,
+    backdrop: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    let size = popup::size_around(votes.min_size());
+    let [_, rows, _] = Layout::vertical([Fill(1), Length(size.height), Fill(3)]).areas(backdrop);
+    let area = rows.centered_horizontally(Length(size.width));
+    let contents = popup::draw_frame("Can this happen? No", area, backdrop, buf, clicks);
+    votes.render(contents, buf);
+}
+
+/// The place of the panel.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum PanelPlace {
     Hidden,
@@ -103,20 +114,7 @@ enum PanelPlace {
 
 impl PanelPlace {
     fn new(app: &App, scene: &Scene<'_>, screen: Rect) -> Self {
-        let mut side = side_column_width(scene, screen.width);
-        if let Some(Overlay::Picker(picker)) = app.overlay() {
-            // For a list, the side column grows into any width that the processes' boxes can spare.
-            let boxes = box_count_beside_side_column(scene) * COMFORTABLE_BOX_WIDTH;
-            let spare = screen.width.saturating_sub(boxes);
-            let wanted = menu::picker_width(picker).saturating_add(SEPARATOR_WIDTH);
-            side = side.map(|width| width.max(wanted.min(spare)));
-        }
-        let side = side.map(Self::Side);
-        let has_fault_menu = matches!(app.overlay(), Some(Overlay::FaultMenu(_)));
-        let place_if_open = side.unwrap_or(Self::Bottom);
-        if menu_replacing_panel(app).is_some() || has_fault_menu && side.is_some() {
-            return place_if_open;
-        }
+        let place_if_open = side_column_width(scene, screen.width).map_or(Self::Bottom, Self::Side);
         match app.panel_state().size() {
             PanelSize::Maximized => Self::Maximized,
             PanelSize::Open => place_if_open,
@@ -142,11 +140,6 @@ fn shows_panel_by_default(scene: &Scene<'_>, screen: Rect) -> bool {
     scene.grows_with_terminal && (has_side_column || screen.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL)
 }
 
-/// Returns the open menu if it is of a kind that takes the panel's place.
-fn menu_replacing_panel(app: &App) -> Option<&Overlay> {
-    app.overlay().filter(|overlay| matches!(overlay, Overlay::Picker(_) | Overlay::Options(_)))
-}
-
 struct RunScreen<'a> {
     app: &'a App,
     scene: &'a Scene<'a>,
@@ -157,6 +150,7 @@ struct RunScreen<'a> {
 impl RunScreen<'_> {
     /// Draws the main content, the narration and the lesson's text. Narration that is longer than
     /// `narration_rows` first takes the rows that the text doesn't need, and then the cluster's.
+    /// Returns the area of the narration.
     fn draw_main_area(
         &self,
         narration_rows: u16,
@@ -164,7 +158,7 @@ impl RunScreen<'_> {
         area: Rect,
         buf: &mut Buffer,
         state: &mut RenderState,
-    ) {
+    ) -> Rect {
         let narration = Narration::new(self.app, self.scene, area.as_size(), narration_rows);
         state.is_notice_cut_off = narration.is_notice_cut_off;
         let split = |text_rows| {
@@ -221,6 +215,7 @@ impl RunScreen<'_> {
             None => self.draw_cluster_and_bottom_panel(content_area, buf, state),
         }
         narration.draw(&self.corner_hint(content_area), narration_area, buf);
+        narration_area
     }
 
     /// Returns the height of the text below the cluster. The text gives up rows that it doesn't
@@ -243,16 +238,14 @@ impl RunScreen<'_> {
         needed_height.clamp(min_rows, allotted_height)
     }
 
-    /// Returns where the lesson's text goes, or `None` if there is none or it is covered by a menu
-    /// or the maximized panel. With a panel at the bottom, the text always goes below that panel.
+    /// Returns where the lesson's text goes, or `None` if there is none or it is covered by the
+    /// maximized panel. With a panel at the bottom, the text always goes below that panel.
     fn text_placement(&self) -> Option<TextPlacement> {
         let placement = self.scene.text_placement?;
         match self.panel {
             PanelPlace::Hidden | PanelPlace::Side(_) => Some(placement),
-            PanelPlace::Bottom if menu_replacing_panel(self.app).is_none() => {
-                Some(TextPlacement::Below)
-            }
-            PanelPlace::Bottom | PanelPlace::Maximized => None,
+            PanelPlace::Bottom => Some(TextPlacement::Below),
+            PanelPlace::Maximized => None,
         }
     }
 
@@ -341,9 +334,9 @@ impl RunScreen<'_> {
             PanelPlace::Hidden | PanelPlace::Side(_) => self.draw_main_content(area, buf, state),
             PanelPlace::Bottom => {
                 let below = draw_above_panel(scene, area, buf, clicks);
-                self.draw_menu_or_bottom_panel(below, buf, state);
+                self.draw_bottom_panel(below, buf, state);
             }
-            PanelPlace::Maximized => self.draw_menu_or_bottom_panel(area, buf, state),
+            PanelPlace::Maximized => self.draw_bottom_panel(area, buf, state),
         }
     }
 
@@ -353,17 +346,11 @@ impl RunScreen<'_> {
             panel::draw(history, self.panel_state, device, area, buf, &mut state.clicks);
     }
 
-    /// Draws the open menu, or else the grids and the panel.
+    /// Draws the grids and the panel.
     fn draw_side_column(&self, column: Rect, buf: &mut Buffer, state: &mut RenderState) {
         let block = Block::new().borders(Borders::LEFT).border_style(DIM).padding(Padding::left(1));
         let area = block.inner(column);
         block.render(column, buf);
-        if let Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_) | Overlay::FaultMenu(_))) =
-            self.app.overlay()
-        {
-            menu::draw_overlay(overlay, area, buf, &mut state.clicks);
-            return;
-        }
         let [grids, tabs, keys] = Layout::vertical([
             Length(panel::grids_height(&self.scene.history, area).min(area.height / 2)),
             Fill(1),
@@ -377,12 +364,8 @@ impl RunScreen<'_> {
         self.draw_panel_keys(hints.into(), keys, buf, state);
     }
 
-    /// Draws the open menu, or else the panel.
-    fn draw_menu_or_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+    fn draw_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
         let area = area.inner(Margin::new(1, 0));
-        if let Some(menu) = menu_replacing_panel(self.app) {
-            return menu::draw_overlay(menu, area, buf, &mut state.clicks);
-        }
         self.draw_panel(area, buf, state);
         let mut hints = vec![KeyHint::labeled(AppCommand::NextPanel, "next")];
         if self.panel == PanelPlace::Maximized {
@@ -444,16 +427,11 @@ fn boxes_in_widest_row(scene: &Scene<'_>) -> u16 {
     (cluster.acceptors().count() as u16).max(cluster.leaders.max(cluster.replicas).into())
 }
 
-/// Returns how many box widths the side column must leave free. It is at least three, so that the
-/// narration has room.
-fn box_count_beside_side_column(scene: &Scene<'_>) -> u16 {
-    boxes_in_widest_row(scene).max(3)
-}
-
 /// Returns the width of the side column, including its separator, or `None` if the boxes need the
 /// space.
 fn side_column_width(scene: &Scene<'_>, screen_width: u16) -> Option<u16> {
-    let boxes = box_count_beside_side_column(scene);
+    // The narration needs the width of three boxes.
+    let boxes = boxes_in_widest_row(scene).max(3);
     let spare = screen_width.checked_sub(boxes * COMFORTABLE_BOX_WIDTH + MIN_SIDE_COLUMN_WIDTH)?;
     // The boxes first grow to fit long labels. The rest is split evenly between them and the side
     // column. Once the boxes reach their maximum width, any further width goes to the side column.
