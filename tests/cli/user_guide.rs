@@ -113,7 +113,7 @@ fn model_checker_gives_the_documented_verdicts() {
 fn readme_examples_work_alone_and_in_sequence() {
     let readme = read("README.md");
     let rows = readme.lines().filter(|line| line.starts_with("| **")).collect_vec();
-    assert_eq!(rows.len(), 4);
+    assert_eq!(rows.len(), 5);
     for rows_to_try in rows.chunks(1).chain([&rows[..]]) {
         let mut tui = Tui::home(Vec::new());
         tui.press("2");
@@ -131,6 +131,16 @@ fn readme_examples_work_alone_and_in_sequence() {
             }
             tui.shows(outcome.split('"').nth(1).unwrap());
         }
+    }
+}
+
+#[test]
+fn labeled_screen_in_the_guide_is_current() {
+    let guide = read("docs/sandbox.md");
+    let screen = Tui::of(Session::default_sandbox()).press("v end").text();
+    // The guide leaves out the key bar.
+    for row in screen.lines().dropping_back(1) {
+        assert!(guide.contains(row), "{row} is not in the guide:\n{screen}");
     }
 }
 
