@@ -247,7 +247,8 @@ impl MessageLayer<'_> {
         if kind != WireKind::Unobtrusive && self.wire_areas().any(|area| area.intersects(lane)) {
             return vec![lane];
         }
-        let mut obstacles = chain(self.wire_areas(), self.dot_areas()).collect_vec();
+        // Wires keep a cell apart, or two arrowheads would merge into `▲▲`.
+        let mut obstacles = chain(self.wire_areas().map(widen), self.dot_areas()).collect_vec();
         // In the lane's first or last row, a label would hide its wire's branches or arrowhead.
         let is_in_inner_row = spot.area.y != lane.y && spot.area.y != lane.bottom() - 1;
         let may_pass_under_own_label = kind == WireKind::Delivered || is_in_inner_row;
