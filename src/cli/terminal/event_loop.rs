@@ -110,7 +110,10 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
     /// Waits for input or for the next redraw, advances the app's clock, and handles the input.
     fn tick_and_handle_input(&mut self) -> io::Result<Vec<Effect>> {
         let is_animating = self.app.needs_frequent_ticks();
-        let timeout = if is_animating { REDRAW_INTERVAL } else { IDLE_POLL_INTERVAL };
+        // A search may have used most of the interval, and a full wait would delay its verdict.
+        let until_redraw = REDRAW_INTERVAL.saturating_sub(self.last_tick.elapsed());
+        let timeout =
+            if is_animating { until_redraw.max(PENDING_EVENT_TIMEOUT) } else { IDLE_POLL_INTERVAL };
         let mut next_input = self.input_reader.poll(timeout)?;
         self.needs_redraw = is_animating || next_input.is_some();
 
