@@ -167,13 +167,13 @@ impl Votes {
     }
 }
 
-/// Asserts that the box of `process` lists consecutive `entries`, with an ellipsis for the rest.
+/// Asserts that the box of `process` lists consecutive `entries`, and counts the rest.
 fn assert_list_shown(screen: &DrawnScreen, process: ProcessId, field: &str, entries: &[String]) {
-    let contents = screen.box_contents(process);
-    let ellipsis = |is_cut| if is_cut { "…" } else { "" };
+    let contents = screen.box_contents(process).replace("more,", "");
+    let count = |left_out| if left_out > 0 { format!("+{left_out}") } else { String::new() };
     let mut ranges = (0..=entries.len()).flat_map(|end| (0..=end).map(move |start| start..end));
     let is_shown = ranges.any(|range| {
-        let (before, after) = (ellipsis(range.start > 0), ellipsis(range.end < entries.len()));
+        let (before, after) = (count(range.start), count(entries.len() - range.end));
         let shown = entries[range].join(",");
         contents.contains(&format!("{field}:[{before}{shown}{after}]"))
     });
@@ -263,7 +263,7 @@ fn narrow_box_shows_its_newest_pvalue() {
     let mut tui = Tui::lesson(&lesson("reconfiguration"));
     tui.resize(80, 24);
     tui.press_until("page-down", 20, |tui| !tui.world().acceptors()[0].state.accepted.is_empty());
-    tui.shows("cfg⟩]").does_not_show("[…]");
+    tui.shows("cfg⟩]");
 }
 
 /// Opens a sandbox in which every acceptor has accepted a pvalue for each of `slots` slots.
@@ -296,7 +296,7 @@ fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
     let a0 = AcceptorId(0).into();
     let mut tui = sandbox_with_pvalues(3, 8);
     let screen = DrawnScreen::of(&tui);
-    assert!(screen.box_contents(a0).contains("[…⟨0.0,4,D⟩"), "{screen}");
+    assert!(screen.box_contents(a0).contains("[+4more,⟨0.0,5,E⟩"), "{screen}");
     assert!(!screen.to_string().contains("earlier"), "{screen}");
     assert_lists_shown(&screen, tui.world());
 
@@ -340,7 +340,7 @@ fn narrow_table_shows_the_last_pvalue_beside_a_message() {
     let mut tui = Tui::sandbox(Cluster { standby: 3, ..cluster(9, 5, 5) });
     tui.apply("elect L0; propose L0 1 put k v; deliver all");
     tui.apply("propose L0 2 put k w; deliver L0>A8");
-    tui.shows("⟨0.0,1,A⟩]").shows("⟨0.0,2,B⟩]").does_not_show("[…]");
+    tui.shows("⟨0.0,1,A⟩]").shows("+1⟨0.0,2,B⟩");
 }
 
 fn cluster_text(tui: &Tui, size: (u16, u16)) -> String {
@@ -367,7 +367,7 @@ fn short_table_does_not_count_a_partition_wall_as_a_node() {
 fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
     let mut tui = Tui::sandbox(Cluster { standby: 2, ..Cluster::default() });
     tui.apply("option window 1; elect L0; deliver all; reconfigure A2 A3 A4; deliver all");
-    tui.apply("put k a; deliver all").shows(" A0 ").shows(" A1 ").shows("replaced");
+    tui.apply("put k a; deliver all").shows(" A0 ").shows(" A1 ").shows(" old ");
 }
 
 #[test]

@@ -38,7 +38,8 @@ fn counted_messages(screen: &DrawnScreen) -> usize {
     let is_label = |at: &Position| screen.labels().any(|(_, area)| area.contains(*at));
     let mut sum = 0;
     for row in screen.cluster_area().rows() {
-        let cells = row.positions().filter(|at| !is_label(at));
+        // The `+2` inside a box counts the entries that a list leaves out.
+        let cells = row.positions().filter(|at| !is_label(at) && screen.node_at(*at).is_none());
         let text: String = cells.map(|at| screen.buf[at].symbol()).collect();
         for (index, mark) in text.match_indices(['+', '⊘']) {
             let after = &text[index + mark.len()..];

@@ -4,9 +4,10 @@
 //! active: true → false            a value that the last step replaced
 //! accepted: [⟨0.0, 1, A⟩,         a list with room for two rows
 //!  ⟨0.0, 2, B⟩]
-//! accepted: […⟨0.0,2,B⟩]          the same list in one row
+//! accepted: [+1⟨0.0,2,B⟩]         the same list in one row, with one entry left out
 //! ```
 
+use std::borrow::Cow;
 use std::ops::Range;
 
 use ratatui::style::Style;
@@ -194,7 +195,7 @@ impl ListFormatter<'_> {
         let values = &self.styled.field.values;
         let ListLayout { shown, spacing, line_breaks } = self.choose_entries()?;
         let mut lines = Vec::new();
-        let mut line = Line::from(self.opening(&shown));
+        let mut line = Line::from(self.opening(&shown, spacing));
         for index in shown.clone() {
             if line_breaks.contains(&index) {
                 lines.push(std::mem::replace(&mut line, Line::from(spacing.gap())));
@@ -217,7 +218,10 @@ impl ListFormatter<'_> {
             return Line::from(format!("{}[]", self.label));
         };
         let index = self.styled.emphasized_value.map_or(last, |(index, _)| index);
-        let opening = if omitted + last > 0 { "…" } else { "" };
+        let opening = match omitted + last {
+            0 => String::new(),
+            count => format!("+{count}{}", self.gap_after_count()),
+        };
         let (entry, _) = &values[index];
         let mut text = format!("{opening}{}", Spacing::None.apply(entry));
         if display_width(&text) > self.width {
@@ -242,7 +246,7 @@ impl ListFormatter<'_> {
 
     /// Lays out the longest of `ranges` that fits. They must come shortest first.
     fn longest_fitting(self, ranges: impl Iterator<Item = Range<usize>>) -> Option<ListLayout> {
-        // The whole list needs no `…`, so it may fit although a part of it doesn't.
+        // The whole list needs no count, so it may fit although a part of it doesn't.
         let whole = self.lay_out(0..self.styled.field.values.len());
         let fitting = ranges.take_while(|shown| self.wrap(shown.clone(), Spacing::None).is_some());
         whole.or_else(|| self.lay_out(fitting.last()?))
@@ -259,13 +263,16 @@ impl ListFormatter<'_> {
 
     fn wrap(self, shown: Range<usize>, spacing: Spacing) -> Option<ListLayout> {
         let gap = display_width(spacing.gap());
-        let mut column = display_width(&self.opening(&shown));
+        let mut column = display_width(&self.opening(&shown, spacing));
+        if column > self.width {
+            return None;
+        }
         let mut line_breaks = Vec::new();
         for index in shown.clone() {
             let (entry, _) = &self.styled.field.values[index];
             let entry = spacing.apply(entry);
             let punctuation = self.punctuation_after(index, &shown);
-            let width = display_width(&entry).saturating_add(display_width(punctuation));
+            let width = display_width(&entry).saturating_add(display_width(&punctuation));
             let start = if index == shown.start { column } else { column + gap };
             column = start.saturating_add(width);
             if column > self.width {
@@ -279,18 +286,25 @@ impl ListFormatter<'_> {
         (!shown.is_empty()).then_some(ListLayout { shown, spacing, line_breaks })
     }
 
-    fn opening(self, shown: &Range<usize>) -> String {
-        let is_cut = self.styled.field.omitted + shown.start > 0;
-        format!("{}[{}", self.label, if is_cut { "…" } else { "" })
+    fn opening(self, shown: &Range<usize>, spacing: Spacing) -> String {
+        let label = self.label;
+        match (self.styled.field.omitted + shown.start, spacing) {
+            (0, _) => format!("{label}["),
+            (count, Spacing::Wide | Spacing::Narrow) => format!("{label}[+{count} more, "),
+            (count, Spacing::None) => format!("{label}[+{count}{}", self.gap_after_count()),
+        }
     }
 
-    const fn punctuation_after(self, index: usize, shown: &Range<usize>) -> &'static str {
-        if index + 1 < shown.end {
-            ","
-        } else if shown.end < self.styled.field.values.len() {
-            "…]"
-        } else {
-            "]"
+    /// Returns the least that keeps a count apart from the next entry. A bracket needs no blank.
+    fn gap_after_count(self) -> &'static str {
+        if self.styled.single_value().starts_with('⟨') { "" } else { " " }
+    }
+
+    fn punctuation_after(self, index: usize, shown: &Range<usize>) -> Cow<'static, str> {
+        match self.styled.field.values.len() - shown.end {
+            _ if index + 1 < shown.end => ",".into(),
+            0 => "]".into(),
+            count => format!("+{count}]").into(),
         }
     }
 }
