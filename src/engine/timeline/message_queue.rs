@@ -69,8 +69,14 @@ impl MessageQueue {
         queue
     }
 
-    /// Returns the queue after `step`, which is step `number` of its run.
-    pub(super) fn after_step(&self, number: u32, step: &Step) -> Self {
+    /// Returns the queue after `step`, which is step `number` of its run. Only messages that
+    /// satisfy `is_shown` get a digit.
+    pub(super) fn after_step(
+        &self,
+        number: u32,
+        step: &Step,
+        is_shown: impl Fn(&Envelope) -> bool,
+    ) -> Self {
         let world = &step.after.world;
         let acted_on_message = step.action.envelope();
         let just_sent: BTreeSet<_> = step.messages_put_in_flight().collect();
@@ -89,7 +95,7 @@ impl MessageQueue {
         let deliverable = next
             .messages
             .iter()
-            .filter(|(_, envelope)| !world.is_held(envelope))
+            .filter(|(_, envelope)| is_shown(envelope) && !world.is_held(envelope))
             .map(|((sent_at_step, _), envelope)| (envelope, *sent_at_step == number));
         next.digits.update(deliverable.collect());
         next.rows = self.rows.updated_for(&next.digits);

@@ -14,6 +14,7 @@ use super::digits::Digits;
 use super::marks::{MarkKind, TimelineMark, marks_of};
 use super::message_queue::{InFlightMessage, MessageQueue};
 use super::rows::LabelRows;
+use crate::engine::narration::ViewOptions;
 use crate::engine::protocol::PValue;
 use crate::engine::sim::{
     Action, Clock, Envelope, History, InvalidTiming, NotEnabled, RunCosts, Setup, SetupError,
@@ -70,6 +71,8 @@ pub struct RunTree {
     pub(super) undone_change: Option<NodeId>,
     /// The timing for a new step, if it may differ from that of the steps around it.
     pub(super) unused_timing: Option<UnusedTiming>,
+    /// See [`Self::limit_digits_to`].
+    view_for_digits: Option<Arc<ViewOptions>>,
     /// Counts the changes to the captions and to `unused_timing`.
     pub(super) edit_count: u64,
 }
@@ -103,6 +106,7 @@ impl RunTree {
             captions: IndexMap::default(),
             undone_change: None,
             unused_timing: None,
+            view_for_digits: None,
             edit_count: 0,
         }
     }
@@ -204,8 +208,8 @@ impl RunTree {
 
     fn push_step(&mut self, time: Duration, step: Arc<Step>) {
         let number = self.step_number() + 1;
-        let child =
-            self.nodes.current().new_child(number, time, step, self.shared_clock().cloned());
+        let (clock, view) = (self.shared_clock().cloned(), self.view_for_digits.as_deref());
+        let child = self.nodes.current().new_child(number, time, step, clock, view);
         self.push_node(child);
         if number.is_multiple_of(COSTS_CHECKPOINT_INTERVAL) {
             self.nodes.current_mut().costs_checkpoint = Some(Arc::new(self.costs()));
@@ -268,6 +272,12 @@ impl RunTree {
         let mut queue = self.nodes.current().message_queue.clone();
         queue.reassign_digits(self.world(), is_shown);
         self.nodes.current_mut().message_queue = queue;
+    }
+
+    /// From the next step on, gives digits only to the messages that `view` shows, or with `None`
+    /// to all. A hidden message would take a digit that a visible one has just given up.
+    pub fn limit_digits_to(&mut self, view: Option<&ViewOptions>) {
+        self.view_for_digits = view.cloned().map(Arc::new);
     }
 
     /// Returns what the run has cost so far, in messages and in message delays.
@@ -516,7 +526,10 @@ impl Node {
         time: Duration,
         step: Arc<Step>,
         clock_before_step: Option<Arc<Clock>>,
+        view_for_digits: Option<&ViewOptions>,
     ) -> Self {
+        let is_shown =
+            |envelope: &Envelope| view_for_digits.is_none_or(|view| view.shows_message(envelope));
         let mut line = format_action(&step.action, &step.before.world);
         let mut clock = clock_before_step.clone();
         if let Some(clock) = clock.as_mut().map(Arc::make_mut) {
@@ -531,7 +544,7 @@ impl Node {
             marks,
             costs_checkpoint: None,
             clock_before_step,
-            message_queue: self.message_queue.after_step(number, &step),
+            message_queue: self.message_queue.after_step(number, &step, is_shown),
             clock_after_step: clock,
             step: Some(step),
         }

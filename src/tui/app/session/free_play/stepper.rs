@@ -25,7 +25,9 @@ pub(super) struct Stepper {
 }
 
 impl Stepper {
-    pub(super) fn new(run: RunTree, submission_mode: CommandSubmissionMode) -> Self {
+    pub(super) fn new(mut run: RunTree, submission_mode: CommandSubmissionMode) -> Self {
+        // Free play shows messages that a lesson's task hides.
+        run.limit_digits_to(None);
         let timing = run.clock().map(Clock::settings).cloned().unwrap_or_default();
         let mut stepper = Self {
             run,
