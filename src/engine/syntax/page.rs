@@ -58,6 +58,10 @@ pub struct Page {
     /// away the answer to a question.
     #[serde(default)]
     pub hides_last_step: bool,
+    /// Whether a question keeps the marks that could otherwise give its answer away: what is
+    /// chosen, which leader is outdated, and which replies are rejections.
+    #[serde(default)]
+    pub keeps_marks: bool,
 
     /// The items to display, such as `leaders.active`. Overrides
     /// [`Lesson::shows`](super::Lesson::shows) for this page.

@@ -14,7 +14,7 @@ pub(super) struct Disclosure {
     pub(super) spoiler: Option<Spoiler>,
     /// Whether the "Next:" line says what the step will lead to.
     pub(super) shows_outcome: bool,
-    /// Whether to say if the cluster is stuck, why, and which leaders have been replaced.
+    /// Whether to say if the cluster is stuck, and why.
     pub(super) shows_progress: bool,
     /// Whether to add notes, such as that a replica is lagging.
     pub(super) shows_notes: bool,
@@ -60,7 +60,7 @@ impl Disclosure {
                 detail,
                 spoiler: None,
                 shows_outcome: input.shows_outcome,
-                // If the page asks a question, "stuck" or "L0 is outdated" could be the answer.
+                // If the page asks a question, "stuck" could be the answer.
                 shows_progress: !page.is_some_and(|page| page.frame.is_exercise()),
                 shows_notes: detail == DetailLevel::Full,
             },

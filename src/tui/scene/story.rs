@@ -7,7 +7,6 @@
 
 use itertools::{Itertools, chain};
 
-use super::disclosure::Disclosure;
 use super::history::is_displayed;
 use super::input::{SceneInput, ScreenKind};
 use super::queries::{just_sent_messages, last_step_if_reported, shown_delivery};
@@ -89,9 +88,12 @@ impl<'a> Story<'a> {
             is_broadcast: is_broadcast(input),
             is_interactive: true,
             is_free_play: matches!(input.screen, ScreenKind::FreePlay(_)),
-            is_choosing_messages: is_choosing_messages || input.has_selected_message(),
+            is_choosing_messages: is_choosing_messages || input.is_selecting_message(),
             marks_rejections_and_quorums: true,
-            marks_outdated_leaders: Disclosure::of(input).shows_progress,
+            marks_outdated_leaders: match input.screen {
+                ScreenKind::FreePlay(Some(page)) => !page.frame.hides_marks(),
+                ScreenKind::FreePlay(None) | ScreenKind::Task { .. } | ScreenKind::Page(_) => true,
+            },
             merges_labels_across_slots: true,
             keeps_label_rows: true,
         }
@@ -103,7 +105,7 @@ impl<'a> Story<'a> {
         let shows_code_of_last_step = step.is_some() && frame.panels.contains(&PagePanel::Code);
         let next = input.next_message().filter(|next| {
             is_displayed(input.view, input.run.world(), next)
-                && (!shows_code_of_last_step || input.has_selected_message())
+                && (!shows_code_of_last_step || input.is_selecting_message())
         });
         Self {
             step,
@@ -116,8 +118,8 @@ impl<'a> Story<'a> {
             // A lesson may drop a whole broadcast at one key press, with one step per message.
             lost: lost_messages(input, usize::MAX),
             is_broadcast: is_broadcast(input),
-            marks_rejections_and_quorums: !is_question,
-            marks_outdated_leaders: !is_question,
+            marks_rejections_and_quorums: !frame.hides_marks(),
+            marks_outdated_leaders: !frame.hides_marks(),
             // Messages keep their rows during a task, and must not jump when the task is solved.
             keeps_label_rows: frame.shows_solved_task(),
             ..Self::default()
