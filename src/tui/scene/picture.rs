@@ -54,6 +54,8 @@ pub struct ClusterPicture<'a> {
     /// Whether no lesson's page or task limits the steps, as in the sandbox. Messages may then
     /// appear anywhere, and need room everywhere.
     pub is_free_play: bool,
+    /// Whether the page has a question or a task, whose reader has to see what the messages say.
+    pub is_on_exercise_page: bool,
     /// Whether a box may leave out its minor fields.
     pub may_omit_minor_fields: bool,
     /// Every picture that the same page of a lesson shows. The layout makes room for all of them,

@@ -158,6 +158,8 @@ impl<'a> Scene<'a> {
                 PagePanel::Sequence | PagePanel::Costs => {}
             }
         }
+        let page = frame.page_spec();
+        self.picture.is_on_exercise_page = page.question().is_some() || page.task().is_some();
         for run in frame.runs_for_layout.iter() {
             // These pictures only serve to size the boxes. Build them as the sandbox would, so that
             // they don't change as the user steps through the page.
@@ -213,9 +215,10 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         sides: side_views(input, story),
         cut_links: world.partition().map(ToString::to_string),
         messages: message_views(input, story),
-        shows_digits: input.has_selected_message() || story.is_interactive && !input.is_playing,
+        shows_digits: input.is_selecting_message() || story.is_interactive && !input.is_playing,
         motion: input.motion,
         has_selection: input.selection.is_some(),
+        is_on_exercise_page: false,
         is_free_play: story.is_free_play,
         may_omit_minor_fields: view.shows_concept(HideableConcept::SandboxDetails),
         pictures_of_all_page_steps: Vec::new(),

@@ -81,13 +81,17 @@ fn run_that_ends_with_two_active_leaders_says_how_the_old_one_finds_out() {
 }
 
 #[test]
-fn open_question_or_task_does_not_reveal_an_outdated_leader_even_after_a_fault() {
+fn only_a_question_hides_an_outdated_leader_and_does_so_even_after_a_fault() {
     let question = r#"Question(ask: "Who?", right: (text: "L1", why: "So."), wrong: [(text: "L0", why: "No.")])"#;
     let task = r#"Task(goal: BallotNum("A2", "0.1"), allow: [deliver], hints: ["Go."], solution: ["deliver L1>A2 p1a"])"#;
     let page =
         |rest: &str| Tui::pages(&format!(r#"Page(title: "T", setup: ["{TAKEOVER}"], {rest})"#));
     assert!(!has_filled_title(&page(r#"say: "Look.""#), "L0"));
-    assert!(has_filled_title(&page(&format!(r#"say: "Go.", kind: {task}"#)), "L0"));
+    assert!(!has_filled_title(&page(&format!(r#"say: "Go.", kind: {task}"#)), "L0"));
+    page(&format!("keeps_marks: true, kind: {question}"))
+        .shows("thinks")
+        .press("c R 0")
+        .shows("thinks");
     let mut tui = page(&format!("kind: {question}"));
     assert!(has_filled_title(&tui, "L0"), "{}", tui.text());
     assert!(tui.press("c R 0").is_in_experiment());

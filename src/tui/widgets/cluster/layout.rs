@@ -22,7 +22,8 @@
 //!
 //! On a lesson's page, each box and lane also has a *needed* height, which fits its contents at
 //! every step of the page. If the rule above falls short of a needed height, the rows are handed
-//! out again, starting with the needed heights.
+//! out again, starting with the needed heights. The labels with which a question or a task opens
+//! come first of all.
 //!
 //! The replicas and leaders may leave room beside them for the *grids* of logs and of votes.
 
@@ -101,11 +102,17 @@ pub(in crate::tui::widgets) struct GridAreas {
 pub(super) struct LaneAndTextRows {
     pub(super) lane: u16,
     pub(super) text: u16,
+    /// The part of `lane` for messages that the reader has to choose between. It is given out first.
+    pub(super) choices: u16,
 }
 
 impl LaneAndTextRows {
     pub(super) fn max(self, other: Self) -> Self {
-        Self { lane: self.lane.max(other.lane), text: self.text.max(other.text) }
+        Self {
+            lane: self.lane.max(other.lane),
+            text: self.text.max(other.text),
+            choices: self.choices.max(other.choices),
+        }
     }
 }
 
@@ -344,7 +351,7 @@ impl RoleBand {
             lane_rows: 1,
             text_rows: required.count().max(1) as u16,
             needed: LaneAndTextRows::default(),
-            comfortable: LaneAndTextRows { lane, text },
+            comfortable: LaneAndTextRows { lane, text, choices: 0 },
             has_list,
         })
     }
@@ -414,6 +421,9 @@ impl SpareRows {
 
     /// Grows the boxes and lanes of `role_bands`, and returns the height given to the clients.
     fn distribute(&mut self, role_bands: &mut [RoleBand], has_clients: bool) -> u16 {
+        for band in role_bands.iter_mut().rev() {
+            band.lane_rows += self.take(band.needed.choices.saturating_sub(band.lane_rows));
+        }
         let half = |lacking: u16| lacking.div_ceil(2);
         self.grow(role_bands, HeightGoal::Needed, half);
         self.grow(role_bands, HeightGoal::Needed, identity);
@@ -447,7 +457,7 @@ impl SpareRows {
     fn grow(&mut self, role_bands: &mut [RoleBand], goal: HeightGoal, portion_of: fn(u16) -> u16) {
         let mut heights_and_goals = Vec::new();
         for band in role_bands.iter_mut().rev() {
-            let LaneAndTextRows { lane, text } = match goal {
+            let LaneAndTextRows { lane, text, .. } = match goal {
                 HeightGoal::Needed => band.needed,
                 HeightGoal::Comfortable => band.comfortable,
             };

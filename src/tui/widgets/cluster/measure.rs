@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use ratatui::layout::Rect;
 
 use super::layout::{ClusterLayout, LaneAndTextRows};
 use super::stack::LabelSpot;
@@ -29,7 +30,8 @@ pub(super) fn needed_rows_on_screen(draft: &ClusterLayout<'_>) -> NeededRowsByRo
         let is_lane_used = draft.picture.is_free_play || LabelSpot::all(draft).any(is_in_lane);
         if let Some(role) = ProcessGroup::of_process(placed_node.process) {
             let need = needs.entry(role).or_default();
-            need.lane = need.lane.clamp(is_lane_used.into(), MAX_NEEDED_LANE_ROWS);
+            need.lane =
+                need.lane.clamp(is_lane_used.into(), MAX_NEEDED_LANE_ROWS).max(need.choices);
         }
     }
     needs
@@ -49,29 +51,36 @@ fn needed_rows_for<'a>(
     pictures: &'a [ClusterPicture<'a>],
 ) -> NeededRowsByRole {
     let mut needs = NeededRowsByRole::new();
-    for picture in pictures {
+    for (index, picture) in pictures.iter().enumerate() {
+        let opens_exercise = index == 0 && draft.picture.is_on_exercise_page;
         let layout = ClusterLayout { picture, ..draft.clone() };
         let (delivered, waiting): (Vec<_>, Vec<_>) =
             LabelSpot::all(&layout).partition(|spot| spot.label.message.is_just_delivered());
-        let label_counts_by_column = waiting.iter().counts_by(|spot| spot.column.area);
+        let mut choices = waiting.clone();
+        choices.retain(|spot| opens_exercise && spot.label.message.is_deliverable());
         for placed_node in &layout.nodes {
             let (Some(role), Some(node)) =
                 (ProcessGroup::of_process(placed_node.process), picture.node(placed_node.process))
             else {
                 continue;
             };
-            let in_lane =
-                label_counts_by_column.iter().filter(|(column, _)| column.y == placed_node.lane.y);
-            let max_labels_in_column = in_lane.map(|(_, &count)| count as u16).max();
             // A delivered message may reach across several columns, so it needs a row of its own.
             let has_delivered =
                 delivered.iter().any(|spot| spot.column.lane.y == placed_node.lane.y);
             let need = needs.entry(role).or_default();
             *need = need.max(LaneAndTextRows {
-                lane: max_labels_in_column.unwrap_or(0).saturating_add(has_delivered.into()),
+                lane: tallest_stack(&waiting, placed_node.lane)
+                    .saturating_add(has_delivered.into()),
+                choices: tallest_stack(&choices, placed_node.lane),
                 text: node.rows_for_all_text(placed_node.box_area.width),
             });
         }
     }
     needs
+}
+
+/// Returns the largest number of `spots` that share a column in the rows of `lane`.
+fn tallest_stack(spots: &[LabelSpot<'_>], lane: Rect) -> u16 {
+    let columns = spots.iter().map(|spot| spot.column.area).filter(|column| column.y == lane.y);
+    columns.counts().into_values().max().unwrap_or(0) as u16
 }

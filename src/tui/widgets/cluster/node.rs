@@ -186,7 +186,7 @@ impl NodeView {
             NodeBadge::Scouting => ("PHASE 1", "?", name_style),
             NodeBadge::Preempted => ("PREEMPTED", "↓", fault),
             NodeBadge::Standby => ("standby", "-", DIM),
-            NodeBadge::Retired => ("replaced", "-", DIM),
+            NodeBadge::Retired => ("old", "-", DIM),
         };
         Some((Span::styled(label, style), Span::styled(symbol, style)))
     }
@@ -199,9 +199,7 @@ impl NodeView {
         if let Some(badge) = badge {
             right.push_span(Span::styled(format!(" {badge} "), badge.style));
         }
-        // In a narrow box, the ballot would leave no room for the badge "replaced".
-        let is_retired = self.badge == Some(NodeBadge::Retired);
-        if let Some(ballot) = self.adopted_ballot.filter(|_| !is_retired) {
+        if let Some(ballot) = self.adopted_ballot {
             let fill = theme::leader_fill(ballot.leader);
             right.push_span(Span::styled(format!(" {ballot} "), fill));
         }
