@@ -30,6 +30,6 @@ pub use frames::{
 pub use progress::{FirstAnswer, Help, LessonProgress, OutdatedAttempt};
 pub use recording::Recording;
 pub use task::Task;
-pub use task_rules::ActionNotAllowed;
+pub use task_rules::{ActionNotAllowed, check_restarts_only_crashed};
 pub use timed_part::TimedPart;
 pub use validate::{LessonSummary, parse_and_validate, validate_lesson};

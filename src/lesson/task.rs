@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use super::compile::CompiledPage;
 use super::task_rules::{ActionNotAllowed, new_goal_search};
 use crate::engine::checker::{BreadthFirstSearch, Budget, SearchOutcome};
+use crate::engine::narration::{ViewOptions, describe_upcoming_action};
 use crate::engine::protocol::MessageKind;
 use crate::engine::sim::{Action, ActionKind, ClientRequest, Step};
 use crate::engine::syntax::{LessonText, TaskSpec};
@@ -55,6 +56,13 @@ impl Task {
         run.steps_since_node(self.start).unwrap_or_default()
     }
 
+    /// Returns a sentence for each step of `run` since the start of the task.
+    pub fn describe_steps(&self, run: &RunTree, view: &ViewOptions) -> Vec<String> {
+        let describe =
+            |step: &Step| describe_upcoming_action(view, &step.before.world, &step.action);
+        self.steps_in_attempt(run).into_iter().map(describe).collect()
+    }
+
     /// Returns `true` if the goal has held at any point since the start of the task.
     pub fn is_solved(&self, run: &RunTree) -> bool {
         let earlier = self.steps_in_attempt(run).into_iter().map(|step| &step.before);
@@ -82,7 +90,20 @@ impl Task {
 
     /// Returns `true` if the task allows actions of `kind`, and `run` hasn't used them up.
     pub fn allows_kind(&self, run: &RunTree, kind: ActionKind) -> bool {
-        self.spec.check_kind_allowed(kind, &self.action_kinds_so_far(run)).is_ok()
+        self.check_kind_allowed(run, kind).is_ok()
+    }
+
+    /// Like [`Self::check_allowed`], for some action of `kind`.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`ActionNotAllowed`] if `kind` is forbidden or has been used up.
+    pub fn check_kind_allowed(
+        &self,
+        run: &RunTree,
+        kind: ActionKind,
+    ) -> Result<(), ActionNotAllowed> {
+        self.spec.check_kind_allowed(kind, &self.action_kinds_so_far(run))
     }
 
     /// Returns each kind of action that the task allows, and how often if that is limited.
@@ -96,10 +117,9 @@ impl Task {
         self.spec.refusal_of_other_moves()
     }
 
-    /// Returns the number of deliveries left and the limit, or `None` if there is no limit.
-    pub fn deliveries_left_and_limit(&self, run: &RunTree) -> Option<(usize, usize)> {
-        let left = self.spec.uses_left(ActionKind::Deliver, &self.action_kinds_so_far(run));
-        left.zip(self.spec.limit(ActionKind::Deliver))
+    /// Returns the number of deliveries left, or `None` if there is no limit.
+    pub fn deliveries_left(&self, run: &RunTree) -> Option<usize> {
+        self.spec.uses_left(ActionKind::Deliver, &self.action_kinds_so_far(run))
     }
 
     /// Returns a search for a path from the current state to the goal.
@@ -126,8 +146,8 @@ impl Task {
         {
             return Some(dead_end.say.to_string());
         }
-        let reason = match self.deliveries_left_and_limit(run) {
-            Some((0, _)) => "You have no deliveries left.",
+        let reason = match self.deliveries_left(run) {
+            Some(0) => "You have no deliveries left.",
             Some(_) => "You don't have enough deliveries left to reach the goal.",
             None if self.is_search_exhaustive() => {
                 "No sequence of moves can reach the goal from here."
@@ -184,10 +204,13 @@ impl Task {
         let allowance = in_solution.count() + 1;
         let default_limit = match kind {
             // These kinds limit themselves: there are only so many messages to deliver or drop,
-            // requests to submit, and faults to heal. Other kinds, such as elections, could be
+            // requests to submit, and faults to repair. Other kinds, such as elections, could be
             // repeated forever.
-            ActionKind::Deliver | ActionKind::Drop | ActionKind::Submit | ActionKind::Heal => None,
-            ActionKind::Restart => Some(allowance + run.world().crashed_machines().count()),
+            ActionKind::Deliver
+            | ActionKind::Drop
+            | ActionKind::Submit
+            | ActionKind::Heal
+            | ActionKind::Restart => None,
             _ => Some(allowance),
         };
         self.spec.uses_left(kind, &self.action_kinds_so_far(run)).or(default_limit)
@@ -202,7 +225,7 @@ impl Task {
     /// proves a dead end.
     fn is_search_exhaustive(&self) -> bool {
         self.spec.allow.iter().all(|kind| match kind {
-            ActionKind::Deliver | ActionKind::Drop | ActionKind::Heal => true,
+            ActionKind::Deliver | ActionKind::Drop | ActionKind::Heal | ActionKind::Restart => true,
             ActionKind::Submit => false,
             _ => self.spec.limits.contains_key(kind) && Budget::SEARCHED_KINDS.contains(kind),
         })

@@ -4,10 +4,10 @@
 //! Each `path` here is the task's place in the lesson's file, such as `pages[3].kind`, for errors.
 
 use crate::engine::checker::{BreadthFirstSearch, Budget, Goal, Query};
-use crate::engine::sim::{Action, ActionKind, Predicate, State, World};
+use crate::engine::narration::join_with_and;
+use crate::engine::sim::{Action, ActionKind, Machine, Predicate, State, World};
 use crate::engine::syntax::{FieldError, FieldPath, TaskSpec, format_predicate, parse_actions};
 use crate::engine::timeline::RunTree;
-use crate::engine::wording::comma_separated;
 
 const MAX_TASK_STEPS: usize = 1000;
 pub(super) const MAX_SEARCH_STATES: usize = 200_000;
@@ -22,11 +22,15 @@ pub enum ActionNotAllowed {
     /// tells whether the goal is still reachable never tries it.
     #[error("a task picks the ballot for you; omit the ballot number")]
     ExplicitBallot,
-    /// The task permits only these kinds of action.
+    /// The action restarts a machine that is up. No task allows that, because it would be a crash
+    /// that counts toward no limit.
+    #[error("{0} is up, and a task restarts only nodes that have crashed")]
+    RestartWithoutCrash(Machine),
+    /// The task permits only these kinds of action, each as often as its limit says, if it has one.
     #[error("this task allows only {}", format_action_kinds(.0))]
-    KindNotAmong(Vec<ActionKind>),
+    KindNotAmong(Vec<(ActionKind, Option<usize>)>),
     /// This kind of action has been used as often as the task permits.
-    #[error("this task allows `{kind}` only {}", format_repeat_count(*.limit))]
+    #[error("this task allows \"{kind}\" only {}", format_repeat_count(*.limit))]
     LimitReached {
         /// The kind of action.
         kind: ActionKind,
@@ -35,8 +39,14 @@ pub enum ActionNotAllowed {
     },
 }
 
-fn format_action_kinds(kinds: &[ActionKind]) -> String {
-    comma_separated(kinds.iter().map(|kind| format!("`{kind}`")))
+fn format_action_kinds(kinds: &[(ActionKind, Option<usize>)]) -> String {
+    join_with_and(kinds.iter().map(|&(kind, limit)| match limit {
+        // The screen counts the deliveries already.
+        Some(limit) if kind != ActionKind::Deliver => {
+            format!("\"{kind}\" ({})", format_repeat_count(limit))
+        }
+        Some(_) | None => format!("\"{kind}\""),
+    }))
 }
 
 fn format_repeat_count(count: usize) -> String {
@@ -98,7 +108,23 @@ impl TaskSpec {
 
     /// Returns the error that lists the allowed kinds of action.
     pub(super) fn refusal_of_other_moves(&self) -> ActionNotAllowed {
-        ActionNotAllowed::KindNotAmong(self.allow.iter().copied().collect())
+        ActionNotAllowed::KindNotAmong(
+            self.allow.iter().map(|&kind| (kind, self.limit(kind))).collect(),
+        )
+    }
+}
+
+/// Checks that `action` doesn't restart a machine that is up in `world`.
+///
+/// # Errors
+///
+/// Returns [`ActionNotAllowed::RestartWithoutCrash`] if it does.
+pub fn check_restarts_only_crashed(action: &Action, world: &World) -> Result<(), ActionNotAllowed> {
+    match *action {
+        Action::Restart(machine) if world.is_machine_up(machine) => {
+            Err(ActionNotAllowed::RestartWithoutCrash(machine))
+        }
+        _ => Ok(()),
     }
 }
 
@@ -138,6 +164,8 @@ pub(super) fn replay_solution(
                 )));
             }
             task.check_allowed(&action, &kinds_so_far).map_err(|error| step_error(&error))?;
+            check_restarts_only_crashed(&action, run.world())
+                .map_err(|error| step_error(&error))?;
             kinds_so_far.push(action.kind());
             run.apply(action).map_err(|error| step_error(&error))?;
         }
@@ -172,5 +200,5 @@ pub(super) fn new_goal_search(
 ) -> BreadthFirstSearch {
     let query =
         Query { goal: Goal::Predicate(goal.clone()), budget, max_states: Some(MAX_SEARCH_STATES) };
-    BreadthFirstSearch::new(start, query)
+    BreadthFirstSearch::new(start, query).restarting_only_crashed_machines()
 }

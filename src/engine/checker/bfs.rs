@@ -45,6 +45,8 @@ pub struct BreadthFirstSearch {
     query: Query,
     /// Kinds of message that are never delivered.
     blocked_kinds: BTreeSet<MessageKind>,
+    /// Whether a machine that is up may restart, which is a crash and a restart in one step.
+    restarts_running_machines: bool,
     /// Whether the goal mentions messages. If not, the search never drops a message, and skips any
     /// delivery that has no effect. Leaving the message in flight is equivalent to both.
     goal_observes_network: bool,
@@ -77,6 +79,7 @@ impl BreadthFirstSearch {
         let mut search = Self {
             query,
             blocked_kinds: BTreeSet::new(),
+            restarts_running_machines: true,
             goal_observes_network,
             goal_counts_messages,
             visited: FxHashSet::default(),
@@ -93,6 +96,13 @@ impl BreadthFirstSearch {
     #[must_use]
     pub fn with_blocked_message_kinds(mut self, kinds: BTreeSet<MessageKind>) -> Self {
         self.blocked_kinds = kinds;
+        self
+    }
+
+    /// Restricts the search to runs in which a machine restarts only after it has crashed.
+    #[must_use]
+    pub const fn restarting_only_crashed_machines(mut self) -> Self {
+        self.restarts_running_machines = false;
         self
     }
 
@@ -147,7 +157,7 @@ impl BreadthFirstSearch {
         let mut actions: Vec<Action> = budget
             .allowed_action_kinds()
             .flat_map(|kind| state.world.enabled_actions_of_kind(kind))
-            .filter(|action| !self.delivers_blocked_message_kind(action))
+            .filter(|action| self.may_try(action, &state.world))
             .collect();
         actions.reverse();
         self.untried_actions = actions;
@@ -174,9 +184,14 @@ impl BreadthFirstSearch {
         }
     }
 
-    fn delivers_blocked_message_kind(&self, action: &Action) -> bool {
-        matches!(action, Action::Deliver(envelope)
-            if self.blocked_kinds.contains(&envelope.message.kind()))
+    fn may_try(&self, action: &Action, world: &World) -> bool {
+        match action {
+            Action::Deliver(envelope) => !self.blocked_kinds.contains(&envelope.message.kind()),
+            Action::Restart(machine) => {
+                self.restarts_running_machines || !world.is_machine_up(*machine)
+            }
+            _ => true,
+        }
     }
 
     /// Applies `action` to the current node, and adds the resulting state to the tree if it is new.

@@ -5,11 +5,13 @@
 //! the sandbox, it is *free play*: the user may take any step.
 
 use super::input::targeted_commands::{plan_duel_toggle, plan_rival_commands};
-use super::input::{AppCommand, InputError, Menu, Move, OptionsMenuValues, Targets};
+use super::input::{
+    AppCommand, InputError, Menu, Move, OptionsMenuValues, TargetedCommand, Targets,
+};
 use super::session::Session;
 use super::session::free_play::{UnsafeSetting, experiment, options};
 use super::workspace::Workspace;
-use crate::engine::sim::next_client_request;
+use crate::engine::sim::{ActionKind, next_client_request};
 use crate::engine::timeline::RunTree;
 use crate::tui::scene::{SceneInput, ScreenKind, displayed_messages};
 
@@ -26,7 +28,7 @@ pub(super) fn check_available(
         }
         (_, Err(_)) if works_on_home_screen(command) => Ok(()),
         (_, Err(no_run)) => Err(no_run),
-        // A key that opens a prompt is refused only when the prompt closes. If `d` were refused
+        // A prompt opens even if the task will refuse its move, and says so. If `d` were refused
         // here, the `2` of `d 2` would deliver that message.
         (
             AppCommand::ReplayWithoutBug | AppCommand::ToggleDuel | AppCommand::StartRivalCommands,
@@ -39,6 +41,53 @@ pub(super) fn check_available(
                 check_preconditions(command, &enlarged.as_ref().unwrap_or(play).scene_input())
             }),
         (_, Ok(session)) => check_preconditions(command, &session.scene_input()),
+    }
+}
+
+/// Checks that the open task, if there is one, allows the move that `command` makes. For a command
+/// that asks for a target, one allowed target is enough.
+pub(super) fn check_task_allows(
+    command: &AppCommand,
+    input: &SceneInput<'_>,
+) -> Result<(), InputError> {
+    let Some(task) = input.open_task() else {
+        return Ok(());
+    };
+    let kind = match command {
+        AppCommand::Apply(actions) => return Ok(task.check_allowed(input.run, actions)?),
+        AppCommand::Open(Menu::Target(targeted_command)) => {
+            let commands = command_for_each_target(targeted_command, input);
+            let verdicts = commands.iter().map(|command| check_task_allows(command, input));
+            return verdicts
+                .reduce(Result::or)
+                .unwrap_or_else(|| Err(task.refusal_of_other_moves().into()));
+        }
+        AppCommand::Preempt(_) | AppCommand::Open(Menu::Caption) => {
+            return Err(task.refusal_of_other_moves().into());
+        }
+        AppCommand::Isolate(_) => ActionKind::Partition,
+        AppCommand::Heal => ActionKind::Heal,
+        AppCommand::Open(Menu::Submit) => ActionKind::Submit,
+        AppCommand::Open(Menu::Bugs) => ActionKind::Option,
+        _ => return Ok(()),
+    };
+    Ok(task.check_kind_allowed(input.run, kind)?)
+}
+
+fn command_for_each_target(
+    targeted_command: &TargetedCommand,
+    input: &SceneInput<'_>,
+) -> Vec<AppCommand> {
+    let world = input.run.world();
+    let nodes = targeted_command.eligible_nodes(world).into_iter();
+    match &targeted_command.targets {
+        Targets::Nodes(targets) => {
+            nodes.filter_map(|node| (targets.command_for)(world, node).ok()).collect()
+        }
+        Targets::Messages { action, .. } => displayed_messages(input.run, input.view)
+            .filter_map(|message| Some(action(world, message.clone()).ok()?.into()))
+            .collect(),
+        Targets::PartitionSide => nodes.map(|node| AppCommand::Isolate([node].into())).collect(),
     }
 }
 

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use super::animation::{Animator, StepAndFrame};
-use super::availability::check_available;
+use super::availability::{check_available, check_task_allows};
 use super::cycle::CycleDirection;
 use super::effect::{Effect, FollowUp, UpdateResult};
 use super::handlers::{autoplay, interventions, open, options, save_as};
@@ -397,7 +397,11 @@ impl App {
             self.shows_outcome,
             history,
         )?;
-        self.overlays.open(overlay);
+        let check = |session: &Session| check_task_allows(&menu.into(), &session.scene_input());
+        match self.session().map_or(Ok(()), check) {
+            Ok(()) => self.overlays.open(overlay),
+            Err(reason) => self.overlays.open_refused(overlay, &reason),
+        }
         if let Menu::Target(targeted_command) = menu
             && let Targets::Messages { .. } = targeted_command.targets
         {
@@ -766,10 +770,7 @@ impl App {
 
     /// Returns the status lines below the cluster of `scene`, in order.
     pub fn status_lines(&self, scene: Option<&Scene<'_>>) -> Vec<StatusLine> {
-        let explanation = self
-            .overlay()
-            .map(|overlay| overlay.explanation_lines(self.input_device, scene))
-            .unwrap_or_default();
+        let explanation = self.overlays.explanation_lines(self.input_device, scene);
         let explanation_line = |text: &String| {
             StatusLine::new(StatusLineTopic::Explanation, self.with_key_names(text))
         };
@@ -808,8 +809,8 @@ impl App {
 
     /// Returns the keys of the key bar, the most important first.
     pub fn key_hints(&self) -> Vec<KeyHint> {
-        match (self.overlay(), self.session()) {
-            (Some(overlay), _) => overlay.key_hints(self.input_device),
+        match (self.overlays.key_hints(self.input_device), self.session()) {
+            (Some(hints), _) => hints,
             (None, Some(session)) => session_key_hints(session, &self.workspace),
             (None, None) => {
                 let mut hints = self.home.key_hints(self.workspace.library());

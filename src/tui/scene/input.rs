@@ -8,7 +8,7 @@ use super::picture::Motion;
 use crate::engine::narration::ViewOptions;
 use crate::engine::sim::{Action, Clock, Envelope, Machine};
 use crate::engine::timeline::RunTree;
-use crate::lesson::LessonFrame;
+use crate::lesson::{LessonFrame, Task};
 
 /// A state of a run, and what the user is doing with it.
 #[derive(Clone)]
@@ -49,6 +49,8 @@ pub enum ScreenKind<'a> {
         frame: &'a LessonFrame,
         /// Whether the student has had a hint, or is now being told of a mistake.
         shows_hint_or_mistake: bool,
+        /// Whether the task has just opened with moves from an earlier visit.
+        is_resumed: bool,
     },
     /// Any other frame of a lesson, on screen or in a handout.
     Page(&'a LessonFrame),
@@ -57,8 +59,8 @@ pub enum ScreenKind<'a> {
 /// The things in the cluster that the user is picking from.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Selection<'a> {
-    /// The message that Enter would confirm.
-    Message(&'a Envelope),
+    /// The message that Enter would confirm, or `None` if a prompt suggests none.
+    Message(Option<&'a Envelope>),
     /// The target of a prompt, such as the node to crash.
     Machines {
         /// The valid targets.
@@ -92,6 +94,14 @@ impl<'a> SceneInput<'a> {
         Self { screen: ScreenKind::Page(frame), ..Self::new(run, &frame.view) }
     }
 
+    /// Returns the task on screen, until it is solved.
+    pub const fn open_task(&self) -> Option<&'a Task> {
+        match self.screen {
+            ScreenKind::Task { frame, .. } => frame.task(),
+            ScreenKind::FreePlay(_) | ScreenKind::Page(_) => None,
+        }
+    }
+
     /// Returns the message that moves next: the one that is being animated, the one that the user
     /// has selected, or else the one that Space delivers.
     pub const fn next_message(&self) -> Option<&'a Envelope> {
@@ -99,7 +109,7 @@ impl<'a> SceneInput<'a> {
             return Some(envelope);
         }
         if let Some(Selection::Message(envelope)) = self.selection {
-            return Some(envelope);
+            return envelope;
         }
         match self.next_action {
             Some(Action::Deliver(envelope)) => Some(envelope),
@@ -118,7 +128,7 @@ impl<'a> SceneInput<'a> {
         matches!(self.motion, Some(Motion::ArrivingAtReceiver { .. }))
     }
 
-    pub(super) const fn has_selected_message(&self) -> bool {
+    pub(super) const fn is_selecting_message(&self) -> bool {
         matches!(self.selection, Some(Selection::Message(_)))
     }
 }

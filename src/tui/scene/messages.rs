@@ -68,7 +68,7 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
             is_just_sent: sent.sent_at_step == run.step_number() && !input.is_timed_autoplay(),
             is_next: story.next == Some(envelope),
             is_subject_of_picture: story.subject == Some(Subject::InFlight(envelope)),
-            digit: digit.filter(|_| story.keeps_label_rows || input.has_selected_message()),
+            digit: digit.filter(|_| story.keeps_label_rows || input.is_selecting_message()),
             assigned_row: digit
                 .filter(|_| story.keeps_label_rows)
                 .and_then(|digit| run.label_rows().of(digit)),
@@ -156,10 +156,10 @@ fn prominence(
     };
     // A highlight would compete with the selection, or make a crashed sender look alive.
     let is_highlighted = is_highlight_candidate
-        && !input.has_selected_message()
+        && !input.is_selecting_message()
         && input.run.world().is_up(message.envelope.from);
     match message.state {
-        _ if message.is_next && input.has_selected_message() => Prominence::Selected,
+        _ if message.is_next && input.is_selecting_message() => Prominence::Selected,
         _ if is_highlighted && highlight == Highlight::MilestoneSubject && !message.is_next => {
             Prominence::MilestoneSubject
         }

@@ -75,9 +75,20 @@ fn fault_menu_has_each_heading_once() {
 fn message_prompt_does_not_read_the_1_of_a1_as_a_message_number() {
     let mut tui = sandbox_after("elect L0");
     tui.press("f X A 1").shows("a message, not a node");
-    tui.shows("[Enter] cut or restore its link in that direction");
+    tui.shows("Cut which message's link?");
     assert_eq!(tui.step_number(), 1);
     assert_eq!(tui.press("1").step_number(), 2);
+}
+
+#[test]
+fn prompt_stays_open_after_a_typo_and_enter_then_takes_no_default() {
+    for (typo, correction, outcome) in
+        [("d 7", "1", "lost"), ("c A 7", "A 1", "CRASHED"), ("n A 7", "A 1 enter", "no quorum")]
+    {
+        let mut tui = sandbox_after("elect L0");
+        assert_eq!(tui.press(typo).press("enter enter").step_number(), 1, "{typo}");
+        tui.shows("Nothing is selected").press(correction).shows(outcome);
+    }
 }
 
 #[test]

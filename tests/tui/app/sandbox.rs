@@ -430,7 +430,7 @@ fn reconfiguration_retires_an_acceptor() {
     tui.resize(120, 36).press("o");
     tui.click_on("Reconfigure").press("right enter");
     tui.shows("standby").press("g + + + +").wait(12_000);
-    tui.shows("replaced").does_not_show("standby");
+    tui.shows(" old ").does_not_show("standby");
 }
 
 #[test]

@@ -35,8 +35,10 @@ pub(crate) enum InputError {
     // Targets and the command line.
     #[error("Type the action first, then the node. For example, c A2 crashes A2.")]
     NodeWithoutAction,
-    #[error("Type the node's full name, such as A2 or L0.")]
+    #[error("Type the node's full name: its letter and its number.")]
     IncompleteNodeName,
+    #[error("Nothing is selected. Type your choice, or select it with ↑ and ↓.")]
+    NoTargetSelected,
     #[error("This cluster has no {0}.")]
     NoSuchNode(String),
     #[error("{0}")]
@@ -124,11 +126,13 @@ pub(crate) enum InputError {
     NothingToDeliver,
     #[error("Pick a message first: type its digit, or select it with the arrows.")]
     NoMessageSelected,
+    #[error("Make a move first: {0}.")]
+    NoMoveMade(ActionNotAllowed),
     #[error("In a task, move one message at a time.")]
     SeveralMessagesInTask,
     #[error("You have finished this task. Press <kbd>Space</kbd> to go on.")]
     TaskIsFinished,
-    #[error("The options can't be opened in a task. Solve or skip it first.")]
+    #[error("The options can't be opened in a task. Finish or skip it first.")]
     OptionsInTask,
     #[error("This page doesn't list the bugs that are on. Try that in the sandbox.")]
     WouldRevealHiddenBug,
@@ -166,9 +170,10 @@ fn describe_command(command: &AppCommand) -> String {
 fn describe_refusal_in_task(reason: &ActionNotAllowed) -> String {
     let sentence = format_as_sentence(reason);
     match reason {
-        ActionNotAllowed::KindNotAmong(_) => sentence + " To experiment, solve or skip it first.",
+        ActionNotAllowed::KindNotAmong(_) => sentence + " To experiment, finish or skip it first.",
         ActionNotAllowed::TooManySteps
         | ActionNotAllowed::ExplicitBallot
+        | ActionNotAllowed::RestartWithoutCrash(_)
         | ActionNotAllowed::LimitReached { .. } => sentence,
     }
 }

@@ -1,24 +1,35 @@
 //! The fault menu: the bindings that change a run, with an explanation of each.
 
+use crate::tui::app::availability::{check_available, check_task_allows};
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{
     AppCommand, BINDINGS, InputError, Key, KeyBinding, KeyGroup, KeyScope, Menu, Move,
 };
+use crate::tui::app::workspace::Workspace;
+use crate::tui::scene::SceneInput;
 
 /// The fault menu. It lists every binding in [`KeyGroup::FAULTS`], including disabled ones.
+/// In a task, it lists only the moves that can be made.
 pub struct FaultMenu {
     rows: Vec<(&'static KeyBinding, Option<String>)>,
     selected: usize,
+    /// What the open task allows, if there is one.
+    rule_of_task: Option<String>,
 }
 
 impl FaultMenu {
-    pub(crate) fn new(check_available: impl Fn(&AppCommand) -> Result<(), InputError>) -> Self {
-        let bindings = BINDINGS.iter().filter(|binding| KeyGroup::FAULTS.contains(&binding.group));
-        let rows = bindings.map(|binding| {
-            let why_disabled = check_available(&binding.command).err();
-            (binding, why_disabled.map(|error| error.to_string()))
+    pub(crate) fn new(workspace: &Workspace, input: &SceneInput<'_>) -> Self {
+        let task = input.open_task();
+        let rows = fault_bindings().filter_map(|binding| {
+            let why_disabled = check_available(workspace, &binding.command)
+                .and_then(|()| check_task_allows(&binding.command, input))
+                .err();
+            let is_listed = task.is_none() || why_disabled.is_none();
+            is_listed.then(|| (binding, why_disabled.map(|error| error.to_string())))
         });
-        Self { rows: rows.collect(), selected: 0 }
+        let rule_of_task =
+            task.map(|task| InputError::from(task.refusal_of_other_moves()).to_string());
+        Self { rows: rows.collect(), selected: 0, rule_of_task }
     }
 
     /// Returns each binding, with the reason why it is disabled, if it is.
@@ -34,17 +45,17 @@ impl FaultMenu {
     pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
         let len = self.rows.len();
         match AppCommand::from_key(key) {
-            Some(AppCommand::Move(Move::Up)) => {
+            Some(AppCommand::Move(Move::Up)) if len > 0 => {
                 self.selected = CycleDirection::Previous.neighbor_index(self.selected, len);
             }
-            Some(AppCommand::Move(Move::Down)) => {
+            Some(AppCommand::Move(Move::Down)) if len > 0 => {
                 self.selected = CycleDirection::Next.neighbor_index(self.selected, len);
             }
-            Some(AppCommand::Move(Move::Confirm | Move::Step)) => {
+            Some(AppCommand::Move(Move::Confirm | Move::Step)) if len > 0 => {
                 let (binding, _) = self.rows[self.selected];
                 return Ok(Some(binding.command.clone()));
             }
-            Some(command) if self.rows.iter().any(|(binding, _)| binding.command == command) => {
+            Some(command) if fault_bindings().any(|binding| binding.command == command) => {
                 return Ok(Some(command));
             }
             _ => return Err(InputError::OverlayIsOpen),
@@ -53,15 +64,23 @@ impl FaultMenu {
     }
 
     pub(super) fn explain_selected_row(&self) -> Vec<String> {
-        let (binding, why_disabled) = &self.rows[self.selected];
-        let advice = why_disabled.as_deref().unwrap_or(match binding.scope {
-            KeyScope::Screen => {
-                "Type its key, then the target. This key also works without the menu."
-            }
-            KeyScope::FaultMenu => "Type its key, then the target.",
-        });
+        let Some((binding, why_disabled)) = self.rows.get(self.selected) else {
+            return Vec::from_iter(self.rule_of_task.clone());
+        };
+        let advice = why_disabled.as_deref().or(self.rule_of_task.as_deref()).unwrap_or(
+            match binding.scope {
+                KeyScope::Screen => {
+                    "Type its key, then the target. This key also works without the menu."
+                }
+                KeyScope::FaultMenu => "Type its key, then the target.",
+            },
+        );
         vec![explanation_of(&binding.command).to_owned(), advice.to_owned()]
     }
+}
+
+fn fault_bindings() -> impl Iterator<Item = &'static KeyBinding> {
+    BINDINGS.iter().filter(|binding| KeyGroup::FAULTS.contains(&binding.group))
 }
 
 const fn explanation_of(command: &AppCommand) -> &'static str {

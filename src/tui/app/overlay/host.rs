@@ -4,17 +4,19 @@ use super::picker::PickerPosition;
 use super::reachability_search::SearchResult;
 use super::{CommandLine, LinePurpose, Overlay, Picker};
 use crate::engine::sim::State;
-use crate::tui::app::input::{AppCommand, ClickTarget, InputError, Key};
+use crate::tui::app::input::{AppCommand, ClickTarget, InputDevice, InputError, Key, KeyHint};
+use crate::tui::scene::Scene;
 
 /// The open overlay, if there is one.
 ///
 /// An overlay closes as soon as it yields an app command, even one that then fails. It stays open
-/// after an error of its own, so that the user can correct their input. The exception is a prompt
-/// for one target that refuses a digit or Enter, which end a name. Another Enter would pick the
-/// suggested target in place of the mistyped one.
+/// after an error of its own, so that the user can correct their input.
 #[derive(Default)]
 pub(crate) struct OverlayHost {
     open: Option<Overlay>,
+    /// Why the open task will refuse whatever is picked in the overlay. It is open all the same, so
+    /// that the `3` of `d 3` doesn't deliver a message.
+    refusal: Option<String>,
     /// The lines entered on the command line, oldest first.
     command_history: Vec<String>,
     /// The filter and selected row of the list of saved runs when the user asked to delete a run.
@@ -32,6 +34,45 @@ impl OverlayHost {
 
     pub(crate) fn open(&mut self, overlay: impl Into<Overlay>) {
         self.open = Some(overlay.into());
+        self.refusal = None;
+    }
+
+    /// Opens `overlay` for a move that the open task refuses for `reason`.
+    pub(crate) fn open_refused(&mut self, overlay: Overlay, reason: &InputError) {
+        self.open(overlay);
+        self.refusal = Some(reason.to_string());
+    }
+
+    fn refusal(&self) -> Option<&String> {
+        // The help may cover the overlay that is refused.
+        self.refusal.as_ref().filter(|_| !matches!(self.open, Some(Overlay::Help(_))))
+    }
+
+    /// Returns the [explanation](Overlay::explanation_lines) of the open overlay, if any. A refusal
+    /// replaces all of it but a prompt's question.
+    pub(crate) fn explanation_lines(
+        &self,
+        device: InputDevice,
+        scene: Option<&Scene<'_>>,
+    ) -> Vec<String> {
+        let Some(overlay) = &self.open else {
+            return Vec::new();
+        };
+        let mut lines = overlay.explanation_lines(device, scene);
+        if let Some(refusal) = self.refusal() {
+            lines.truncate(matches!(overlay, Overlay::TargetPrompt(_)).into());
+            lines.push(refusal.clone());
+        }
+        lines
+    }
+
+    /// Returns the keys of the open overlay, or `None` if there is none.
+    pub(crate) fn key_hints(&self, device: InputDevice) -> Option<Vec<KeyHint>> {
+        let mut hints = self.open.as_ref()?.key_hints(device);
+        if self.refusal().is_some() {
+            hints.retain(|hint| hint.command == AppCommand::Cancel);
+        }
+        Some(hints)
     }
 
     pub(crate) fn close(&mut self) {
@@ -49,11 +90,9 @@ impl OverlayHost {
             return Ok(None);
         };
         let result = overlay.handle_key(key);
-        if let (Overlay::TargetPrompt(prompt), Key::Char('0'..='9') | Key::Enter, Err(_)) =
-            (overlay, key, &result)
-            && !prompt.takes_several_names()
-        {
-            self.close();
+        if result.is_err() && self.refusal().is_some() {
+            // Correcting the input would not help.
+            return Err(InputError::OverlayIsOpen);
         }
         let Some(command) = result? else {
             return Ok(None);

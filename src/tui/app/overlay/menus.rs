@@ -9,7 +9,7 @@ use super::{
 };
 use crate::engine::sim::next_client_request;
 use crate::engine::syntax::example_reach_query;
-use crate::tui::app::availability::{check_available, current_options};
+use crate::tui::app::availability::current_options;
 use crate::tui::app::help::HelpPage;
 use crate::tui::app::input::{DescribedGoal, InputDevice, InputError, Menu};
 use crate::tui::app::session::Session;
@@ -38,9 +38,7 @@ pub(crate) fn overlay_for(
         Menu::Jump => jump_picker(session()?, library, unix_time).into(),
         Menu::Lessons => lesson_picker(library).into(),
         Menu::SavedRuns => saved_run_picker(library, unix_time)?.into(),
-        Menu::Faults => {
-            Overlay::FaultMenu(FaultMenu::new(|command| check_available(workspace, command)))
-        }
+        Menu::Faults => Overlay::FaultMenu(FaultMenu::new(workspace, &session()?.scene_input())),
         Menu::Bugs => bug_overlay(session()?)?,
         Menu::Options => {
             let values = current_options(workspace, shows_outcome)?;

@@ -170,6 +170,7 @@ impl Overlay {
         let (mut hints, close) = match self {
             Self::Help(_) => (vec![KeyHint::labeled(AppCommand::NextPanel, "next page")], "close"),
             Self::Search(_) => (Vec::new(), "cancel"),
+            Self::FaultMenu(menu) if menu.rows().is_empty() => (Vec::new(), "close"),
             Self::FaultMenu(_) => (vec![select, confirm("open")], "close"),
             Self::Picker(picker) => {
                 let mut hints = vec![select, confirm("open")];
@@ -198,7 +199,9 @@ impl Overlay {
         match self {
             Self::Help(_) | Self::Picker(_) => Vec::new(),
             // A tap runs a row at once, so there is no selected row to explain.
-            Self::FaultMenu(_) if device == InputDevice::Touch => Vec::new(),
+            Self::FaultMenu(menu) if device == InputDevice::Touch && !menu.rows().is_empty() => {
+                Vec::new()
+            }
             Self::FaultMenu(menu) => menu.explain_selected_row(),
             Self::TargetPrompt(prompt) => {
                 let has_shared_label = scene.is_some_and(|scene| scene.picture.has_shared_label());

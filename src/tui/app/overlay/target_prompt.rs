@@ -23,8 +23,11 @@ pub struct TargetPrompt {
     nodes: Vec<Machine>,
     /// The candidates with their digits, if the target is a message.
     messages: Vec<(Envelope, Option<u8>)>,
-    /// The index of the candidate that Enter picks.
-    selected: usize,
+    /// The index of the candidate that Enter picks. There is none at first if a task leaves the
+    /// choice to the student, and none after a typo.
+    selected: Option<usize>,
+    /// Whether the question may name a node as an example. In a task, that could be the answer.
+    may_suggest: bool,
     /// The nodes of a side that have been picked so far, in that order.
     side: Vec<Machine>,
     /// The part of a node's name that has been typed so far.
@@ -41,6 +44,11 @@ impl TargetPrompt {
     ) -> Self {
         let SceneInput { run, view, .. } = *scene_input;
         let mut nodes = targeted_command.eligible_nodes(run.world());
+        let is_in_task = scene_input.open_task().is_some();
+        if is_in_task {
+            // The likeliest node comes first, so ↓ would give it away.
+            nodes.sort();
+        }
         nodes.sort_by_key(|node| !view.shows_machine(*node));
         let messages = match targeted_command.targets {
             Targets::Messages { .. } => displayed_messages(run, view).collect(),
@@ -48,12 +56,14 @@ impl TargetPrompt {
         };
         let suggested = suggested_message(scene_input);
         let selected = messages.iter().position(|&message| Some(message) == suggested);
+        let may_suggest = !is_in_task || nodes.len() + messages.len() == 1;
         let with_digit = |message: &Envelope| (message.clone(), run.digits().of(message));
         Self {
             targeted_command,
             nodes,
             messages: messages.into_iter().map(with_digit).collect(),
-            selected: selected.unwrap_or(0),
+            selected: if may_suggest { selected.or(Some(0)) } else { selected },
+            may_suggest,
             side: Vec::new(),
             partial_name: String::new(),
             state: run.state().clone(),
@@ -69,10 +79,7 @@ impl TargetPrompt {
     /// Returns the targets to highlight in the picture of the cluster.
     pub(crate) fn selection(&self, device: InputDevice) -> Selection<'_> {
         match self.targeted_command.targets {
-            Targets::Messages { .. } => {
-                let (envelope, _) = &self.messages[self.selected];
-                Selection::Message(envelope)
-            }
+            Targets::Messages { .. } => Selection::Message(self.selected_message()),
             Targets::Nodes(_) | Targets::PartitionSide => Selection::Machines {
                 candidates: &self.nodes,
                 selected: match device {
@@ -86,23 +93,31 @@ impl TargetPrompt {
     /// Returns the side that has been picked so far or, if it is empty, the selected node.
     fn selected_nodes(&self) -> BTreeSet<Machine> {
         if self.side.is_empty() {
-            return [self.nodes[self.selected]].into();
+            return self.selected_node().into_iter().collect();
         }
         self.side.iter().copied().collect()
     }
 
-    /// Returns `true` if the prompt takes several names, as for one side of a partition.
-    pub(super) const fn takes_several_names(&self) -> bool {
-        matches!(self.targeted_command.targets, Targets::PartitionSide)
+    fn selected_node(&self) -> Option<Machine> {
+        self.nodes.get(self.selected?).copied()
+    }
+
+    fn selected_message(&self) -> Option<&Envelope> {
+        self.messages.get(self.selected?).map(|(envelope, _)| envelope)
     }
 
     pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
+        // After a typo, Enter must not pick the suggested target in place of the intended one.
+        self.command_for_key(key).inspect_err(|_| self.selected = None)
+    }
+
+    fn command_for_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
         let count = self.nodes.len() + self.messages.len();
         match key {
             Key::Up => {
-                self.selected = CycleDirection::Previous.neighbor_index(self.selected, count);
+                self.selected = CycleDirection::Previous.next_selection(self.selected, count);
             }
-            Key::Down => self.selected = CycleDirection::Next.neighbor_index(self.selected, count),
+            Key::Down => self.selected = CycleDirection::Next.next_selection(self.selected, count),
             // The user has typed `A1`, and the prompt was waiting in case they meant `A10`.
             Key::Enter | Key::SPACE if self.partial_name.chars().count() > 1 => {
                 return self.pick_typed_node();
@@ -136,11 +151,15 @@ impl TargetPrompt {
     fn selected_command(&self) -> Result<AppCommand, InputError> {
         match &self.targeted_command.targets {
             Targets::Nodes(targets) => {
-                Ok((targets.command_for)(&self.state.world, self.nodes[self.selected])?)
+                let node = self.selected_node().ok_or(InputError::NoTargetSelected)?;
+                Ok((targets.command_for)(&self.state.world, node)?)
             }
             Targets::Messages { action, .. } => {
-                let (envelope, _) = &self.messages[self.selected];
+                let envelope = self.selected_message().ok_or(InputError::NoTargetSelected)?;
                 Ok(action(&self.state.world, envelope.clone())?.into())
+            }
+            Targets::PartitionSide if self.selected_nodes().is_empty() => {
+                Err(InputError::NoTargetSelected)
             }
             Targets::PartitionSide => Ok(AppCommand::Isolate(self.selected_nodes())),
         }
@@ -227,17 +246,19 @@ impl TargetPrompt {
     /// Returns `true` if the prompt offers to confirm a selection. On a phone, only a partition's
     /// side needs confirming, because a tap picks a single node or message at once.
     fn needs_confirmation(&self, device: InputDevice) -> bool {
-        device == InputDevice::Keyboard || !self.side.is_empty()
+        device == InputDevice::Keyboard && self.selected.is_some() || !self.side.is_empty()
     }
 
     pub(super) fn key_hints(&self, device: InputDevice) -> Vec<KeyHint> {
         if !self.needs_confirmation(device) {
-            return Vec::new();
+            return Vec::from_iter(
+                (device == InputDevice::Keyboard).then(|| KeyHint::new(Move::Up)),
+            );
         }
         let verb = self.targeted_command.label;
         let label = match self.targeted_command.targets {
             Targets::Nodes(_) => {
-                format!("{verb} {}", self.nodes[self.selected])
+                format!("{verb} {}", join_with_and(self.selected_nodes()))
             }
             Targets::Messages { enter_label, .. } => enter_label.to_owned(),
             Targets::PartitionSide => format!("isolate {}", join_with_and(self.selected_nodes())),
@@ -253,12 +274,16 @@ impl TargetPrompt {
         has_shared_label: bool,
     ) -> Vec<String> {
         let how = match (&self.targeted_command.targets, device) {
+            (Targets::Nodes(_), InputDevice::Keyboard) if !self.may_suggest => "Type its name.",
             (Targets::Nodes(_), InputDevice::Keyboard) => {
                 &format!("Type its name, such as {}.", self.nodes[0])
             }
             (Targets::Nodes(_), InputDevice::Touch) => "Tap its name.",
             (Targets::Messages { .. }, InputDevice::Keyboard) => "Type its digit.",
             (Targets::Messages { .. }, InputDevice::Touch) => "Tap it.",
+            (Targets::PartitionSide, InputDevice::Keyboard) if !self.may_suggest => {
+                "Type them, then Enter."
+            }
             (Targets::PartitionSide, InputDevice::Keyboard) => {
                 "Type them, such as L0 A0, then Enter."
             }

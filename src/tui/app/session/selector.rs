@@ -44,7 +44,7 @@ impl MessageSelector {
     pub(crate) fn applied_to<'a>(&'a self, input: &SceneInput<'a>) -> SceneInput<'a> {
         SceneInput {
             next_action: self.selected.as_ref().or(input.next_action),
-            selection: self.selected().map(Selection::Message),
+            selection: self.selected().map(|envelope| Selection::Message(Some(envelope))),
             is_choosing_messages: self.is_choosing_by_hand,
             ..*input
         }
