@@ -11,7 +11,7 @@ use itertools::chain;
 
 use super::disclosure::Disclosure;
 use super::history::RunHistory;
-use super::input::SceneInput;
+use super::input::{SceneInput, ScreenKind};
 use crate::engine::narration::{
     HideableConcept, describe_upcoming_action, lagging_replica_note, loss_note, narrate_step,
     outdated_leaders, pending_configuration_note, preview_action_narration, repair_advice,
@@ -31,6 +31,9 @@ const RETRY_AT_ONCE_NOTE: &str =
 
 const NEW_BRANCH_NOTE: &str =
     "This starts a new branch. The earlier one is in the jump list (<kbd>j</kbd>).";
+
+const RESUMED_TASK_NOTE: &str =
+    "The task goes on from earlier moves. Press <kbd>z</kbd> to start over.";
 
 const MISSED_P1A_NOTE: &str =
     "Lamport's acceptor would vote without the p1a. Try :option p2a at_least";
@@ -128,6 +131,9 @@ pub(super) fn interactive_status_lines(
         && let Some(note) = most_important_note(input)
     {
         lines.push(StatusLine::new(Note, note));
+    }
+    if let (ScreenKind::Task { is_resumed: true, .. }, None) = (input.screen, input.next_action) {
+        lines.push(StatusLine::new(Note, RESUMED_TASK_NOTE));
     }
     if input.has_started_branch {
         lines.push(StatusLine::new(Note, NEW_BRANCH_NOTE));

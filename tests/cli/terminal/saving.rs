@@ -173,12 +173,13 @@ fn notes_window_follows_a_lesson_from_a_file() {
 }
 
 #[test]
-fn notes_include_the_text_the_answer_and_the_next_title() {
+fn notes_include_the_text_the_answer_the_solution_and_the_next_title() {
     // `open_lesson` waits for "Words." to appear.
     let text = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [
         Page(title: "Quiz", notes: "Take a vote.", kind: Question(ask: "Words. Tea?",
             right: (text: "Yes.", why: "It is **hot**."), wrong: [(text: "No.", why: "It isn't.")])),
-        Page(title: "Summary", say: "Goodbye."),
+        Page(title: "Task", say: "Go.", kind: Task(goal: Not(Up("A0")), allow: [crash],
+            hints: ["Try **A0**."], solution: ["crash A0"])),
     ])"#;
     let data = tempdir().unwrap();
     fs::write(data.path().join("own.ron"), text).unwrap();
@@ -192,11 +193,14 @@ fn notes_include_the_text_the_answer_and_the_next_title() {
     let mut lesson = open_lesson(data.path());
     wait_for_notes(
         &lesson,
-        "Quiz (1 of 2)\n\nWords. Tea?\n\nNotes: Take a vote.\n\nAnswer: Yes. It is hot.\n\n\
-         Next: Summary",
+        "Quiz (1 of 2)\n\nWords. Tea?\n\nNotes: Take a vote.\n\nAnswer: Yes.\nIt is hot.\n\n\
+         Next: Task",
     );
     lesson.type_keys("j2\r");
-    wait_for_notes(&lesson, "Summary (2 of 2)\n\nGoodbye.\n\nNext: the end");
+    wait_for_notes(
+        &lesson,
+        "Task (2 of 2)\n\nGo.\n\nHint: Try A0.\n\nSolution, from the start: A0 crashes.\n\nNext: the end",
+    );
 }
 
 #[test]

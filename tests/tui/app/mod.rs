@@ -1,6 +1,7 @@
 //! Tests of what keys, clicks and typed lines do.
 
 mod built_in_lessons;
+mod clicker_in_tasks;
 mod command_names;
 mod counterexamples;
 mod exit_and_help_keys;

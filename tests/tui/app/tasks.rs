@@ -46,7 +46,7 @@ fn space_undoes_only_the_mistake() {
         race(r#"allow: [deliver], dead_ends: [(when: BallotNum("A0", "0.1"), say: "Too late.")],"#);
     tui.apply("deliver L1>A1").apply("deliver L1>A0");
     tui.shows("✗ MISTAKE").shows("▌Too late.").shows("Instructions.");
-    tui.shows("[Space] undo the mistake").shows("[1-9] deliver");
+    tui.shows("[Space/PgDn] undo the mistake").shows("[1-9] deliver");
     tui.press("space").does_not_show("Too late.");
     tui.shows("Instructions.");
     assert_eq!(tui.step_number(), 3);
@@ -120,7 +120,7 @@ fn forbidden_move_is_refused_with_the_reason() {
     {
         let mut tui = race(DELIVER_ONLY);
         let task = tui.press("3").text();
-        tui.press(keys).shows("This task allows only `deliver`.");
+        tui.press(keys).shows("This task allows only \"deliver\".");
         assert_eq!(tui.press("esc").text(), task, "{keys}");
     }
 }
@@ -210,7 +210,8 @@ fn key_that_is_used_up_is_no_longer_offered() {
     let mut tui = race("allow: [deliver, submit], limits: {submit: 1},");
     tui.press("s enter");
     assert!(tui.app.key_hints().iter().all(|hint| hint.command != AppCommand::Open(Menu::Submit)));
-    tui.press("s enter").shows("`submit` only once");
+    tui.press("f").shows("\"submit\" (once)").press("esc");
+    tui.press("s enter").shows("\"submit\" only once");
 }
 
 #[test]
@@ -219,7 +220,8 @@ fn digits_are_not_offered_in_a_task_without_deliveries() {
         r#"Page(title: "T", say: "S", setup: ["elect L0"], kind: Task(
             goal: Not(Up("A0")), allow: [crash], hints: ["H"], solution: ["crash A0"]))"#,
     );
-    tui.does_not_show("[1-9]").press("1").shows("This task allows only `crash`.");
+    tui.press("space").shows("Make a move first: this task allows only \"crash\".");
+    tui.does_not_show("[1-9]").press("1").shows("This task allows only \"crash\".");
 }
 
 #[test]
@@ -230,7 +232,7 @@ fn every_action_on_one_command_line_counts_toward_the_limits() {
     assert!(tui.is_in_task());
 
     let mut tui = race(rules);
-    tui.enter(":", "elect L1; elect L1; elect L1").shows("`elect` only 2 times");
+    tui.enter(":", "elect L1; elect L1; elect L1").shows("\"elect\" only 2 times");
     assert!(tui.is_in_task() && tui.step_number() == 2);
 }
 
@@ -246,7 +248,7 @@ fn key_bar_offers_only_the_faults_that_the_task_allows() {
 fn attempt_survives_leaving_the_page() {
     let mut tui = sample_page(TASK_PAGE);
     let attempt = tui.apply("deliver L1>A0").text();
-    assert_eq!(tui.press("home").enter("j", "Task").text(), attempt);
+    assert_eq!(tui.press("home").enter("j", "Task").text_of_resumed_task(), attempt);
 }
 
 #[test]
@@ -262,7 +264,9 @@ fn experiment_does_not_replace_the_saved_solution() {
 fn solved_task_is_undone_move_by_move() {
     let mut tui = race(DELIVER_ONLY);
     // The header is left out, because it says "already solved" even after the moves are undone.
-    let below_header = |tui: &Tui| tui.text().split_once('\n').unwrap().1.to_owned();
+    // So is the key bar, which offers to show them again.
+    let below_header =
+        |tui: &Tui| tui.text().lines().skip(1).take(28).collect::<Vec<_>>().join("\n");
     let start = below_header(&tui);
     let after_first_move = below_header(tui.press("5"));
     tui.press("1").shows("✓ SOLVED");
@@ -279,8 +283,20 @@ fn page_down_continues_from_the_students_moves() {
 }
 
 #[test]
-fn page_down_recovers_from_a_dead_end() {
-    race(DELIVER_ONLY).press("4 page-down").shows("✓ SOLVED");
+fn page_down_at_a_dead_end_only_undoes_the_mistake() {
+    let mut tui = race(DELIVER_ONLY);
+    assert_eq!(tui.press("5 4 page-down").shows("undone").step_number(), 3);
+    tui.press("1 end").shows("1 solved after a mistake");
+    race(DELIVER_ONLY).press("4 page-down page-down").shows("✓ SOLVED");
+}
+
+#[test]
+fn page_down_before_the_verdict_shows_the_mistake_and_keeps_the_moves() {
+    let mut tui = race(DELIVER_ONLY);
+    for key in [Key::Char('4'), Key::PageDown] {
+        _ = tui.app.handle_key(key);
+    }
+    assert_eq!(tui.shows("MISTAKE").step_number(), 3);
 }
 
 #[test]
@@ -297,4 +313,46 @@ fn reset_returns_to_the_start_of_the_task() {
     let mut tui = race(DELIVER_ONLY);
     assert_eq!(tui.press("5 6 z").step_number(), 2);
     assert!(tui.is_in_task());
+}
+
+#[test]
+fn prompt_for_a_forbidden_move_has_the_refusal_in_place_of_its_preview() {
+    for key in ["c", "d", "n", "p", "f w", "s", "!", "f"] {
+        let mut tui = race(DELIVER_ONLY);
+        tui.press(key)
+            .press("down")
+            .shows("This task allows only")
+            .does_not_show("Enter:")
+            .does_not_show("[Enter]");
+        assert!(tui.app.overlay().is_some(), "{key}");
+    }
+}
+
+#[test]
+fn fault_menu_lists_only_the_allowed_moves_but_takes_the_keys_of_all() {
+    race("allow: [deliver, drop],").press("f").shows("drop a message").does_not_show("crash");
+    assert_eq!(race(DELIVER_ONLY).press("f down up enter d 1").step_number(), 2);
+}
+
+#[test]
+fn prompt_suggests_a_target_only_if_there_is_no_other() {
+    let mut tui = race("allow: [deliver, drop, crash, restart],");
+    for key in ["c", "d"] {
+        tui.press(key).does_not_show("such as").does_not_show("Enter");
+        assert_eq!(tui.press("enter esc").step_number(), 2);
+    }
+    assert!(tui.press("c A 1 r").shows("Enter: A1 restarts").press("enter").is_up("A1"));
+}
+
+#[test]
+fn node_restarts_only_after_a_crash_both_by_hand_and_in_the_search() {
+    let mut tui = race("allow: [deliver, restart, option],");
+    tui.apply("option bugs +amnesia").press("4").shows("MISTAKE");
+    tui.enter(":", "restart A0").shows("A0 is up");
+}
+
+#[test]
+fn count_of_deliveries_leaves_the_page_number_in_place() {
+    let mut tui = race("limits: {deliver: 2},");
+    tui.shows("2 deliveries left").shows("1 of 1").press("5").shows("1 delivery left");
 }

@@ -8,10 +8,11 @@
 use crate::engine::sim::{Action, ActionKind};
 use crate::engine::syntax::LessonTrack;
 use crate::lesson::{FrameKind, Task};
+use crate::tui::app::availability::check_task_allows;
 use crate::tui::app::input::targeted_commands::{
     CRASH, CUT_LINK, CUT_ONE_WAY, PREEMPT, TARGETED_COMMANDS,
 };
-use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move, TargetedCommand, Targets};
+use crate::tui::app::input::{AppCommand, KeyGroup, KeyHint, Menu, Move};
 use crate::tui::app::session::guide::{AfterLastFrame, ChoiceState, Guide};
 use crate::tui::scene::{SceneInput, displayed_messages};
 
@@ -114,9 +115,14 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
         .any(|message| !scene_input.run.world().is_held(message));
     let mut hints = match scene_input.next_message() {
         Some(_) => vec![step("deliver")],
-        None if guide.mistake().is_some() => vec![step("undo the mistake")],
+        None if guide.has_move_to_retrace() => {
+            vec![KeyHint::labeled(Move::ClickerNext, "show again")]
+        }
+        None if guide.mistake().is_some() => vec![step("undo the mistake").with_keys("Space/PgDn")],
         None => Vec::new(),
     };
+    // In each of those cases, Page Down does what that entry says.
+    let page_down_reveals = hints.is_empty();
     if scene_input.next_message().is_none()
         && task.allows_kind(scene_input.run, ActionKind::Deliver)
     {
@@ -126,16 +132,16 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     // actions off a narrow screen.
     let link_cuts = [&CUT_LINK, &CUT_ONE_WAY].map(|cut| AppCommand::Open(Menu::Target(cut)));
     let (link_cuts, other_moves): (Vec<_>, Vec<_>) =
-        allowed_moves(task, scene_input).partition(|hint| link_cuts.contains(&hint.command));
+        allowed_moves(scene_input).partition(|hint| link_cuts.contains(&hint.command));
     hints.extend(other_moves);
-    // With a message selected, Page Down delivers it.
-    let page_down_reveals = scene_input.next_message().is_none();
     let reveal = |movement| KeyHint::labeled(movement, "show a step");
-    hints.push(match (guide.has_hint_left(), page_down_reveals) {
-        (true, _) => KeyHint::new(Move::Hint),
-        (false, true) => reveal(Move::Hint).with_keys("H/PgDn"),
-        (false, false) => reveal(Move::Hint),
-    });
+    if guide.has_hint_left() {
+        hints.push(KeyHint::new(Move::Hint));
+    } else if page_down_reveals {
+        hints.push(reveal(Move::Hint).with_keys("H/PgDn"));
+    } else if guide.mistake().is_none() {
+        hints.push(reveal(Move::Hint));
+    }
     hints.push(back_hint(guide));
     hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(guide.has_next_page()));
     if page_down_reveals && guide.has_hint_left() {
@@ -147,41 +153,13 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     hints
 }
 
-/// Returns the keys of the actions that `task` allows now, other than deliveries.
-fn allowed_moves(task: &Task, scene_input: &SceneInput<'_>) -> impl Iterator<Item = KeyHint> {
-    let with_target = TARGETED_COMMANDS
+/// Returns the keys of the actions that the open task allows now, other than deliveries.
+fn allowed_moves(scene_input: &SceneInput<'_>) -> impl Iterator<Item = KeyHint> {
+    TARGETED_COMMANDS
         .iter()
-        .filter(|targeted_command| is_allowed_in_task(targeted_command, task, scene_input))
-        .map(|targeted_command| Menu::Target(targeted_command).into());
-    let without_target = [
-        (ActionKind::Heal, AppCommand::Heal),
-        (ActionKind::Submit, Menu::Submit.into()),
-        (ActionKind::Option, Menu::Bugs.into()),
-    ]
-    .into_iter()
-    .filter(|(kind, _)| task.allows_kind(scene_input.run, *kind))
-    .map(|(_, command)| command);
-    with_target.chain(without_target).map(KeyHint::new)
-}
-
-/// Returns `true` if `task` currently allows `targeted_command` on some target.
-fn is_allowed_in_task(
-    targeted_command: &TargetedCommand,
-    task: &Task,
-    scene_input: &SceneInput<'_>,
-) -> bool {
-    let world = scene_input.run.world();
-    let is_allowed = |command| match command {
-        Ok(AppCommand::Apply(actions)) => task.check_allowed(scene_input.run, &actions).is_ok(),
-        _ => false,
-    };
-    match &targeted_command.targets {
-        Targets::Nodes(targets) => targeted_command
-            .eligible_nodes(world)
-            .into_iter()
-            .any(|node| is_allowed((targets.command_for)(world, node))),
-        Targets::Messages { action, .. } => displayed_messages(scene_input.run, scene_input.view)
-            .any(|message| is_allowed(action(world, message.clone()).map(AppCommand::from))),
-        Targets::PartitionSide => task.allows_kind(scene_input.run, ActionKind::Partition),
-    }
+        .filter(|targeted_command| KeyGroup::FAULTS.contains(&targeted_command.group))
+        .map(|targeted_command| Menu::Target(targeted_command).into())
+        .chain([AppCommand::Heal, Menu::Submit.into(), Menu::Bugs.into()])
+        .filter(|command| check_task_allows(command, scene_input).is_ok())
+        .map(KeyHint::new)
 }

@@ -32,6 +32,8 @@ pub struct Guide {
     has_reached_end: bool,
     /// Whether the student jumped to this page from the result. If so, the page leads back there.
     came_from_result: bool,
+    /// The wrong choices that have been picked since this page was opened, by index.
+    wrong_picks: BTreeSet<usize>,
     choice_state: ChoiceState,
     task: Option<OpenTask>,
     playback: Option<Playback>,
@@ -57,6 +59,7 @@ impl Guide {
             frame_index: 0,
             has_reached_end: false,
             came_from_result: false,
+            wrong_picks: BTreeSet::new(),
             choice_state: ChoiceState::Untouched,
             task: None,
             playback: None,
@@ -99,9 +102,11 @@ impl Guide {
     pub(crate) fn scene_input(&self) -> SceneInput<'_> {
         let frame = self.frame();
         let screen = match &self.task {
-            Some(task) => {
-                ScreenKind::Task { frame, shows_hint_or_mistake: task.shows_hint_or_mistake() }
-            }
+            Some(task) => ScreenKind::Task {
+                frame,
+                shows_hint_or_mistake: task.shows_hint_or_mistake(),
+                is_resumed: task.is_resumed(),
+            },
             None => ScreenKind::Page(frame),
         };
         SceneInput {
@@ -263,9 +268,7 @@ impl Guide {
         self.playback = None;
         let next_frame = self.frame_index + 1;
         let rewind = match movement {
-            Move::ClickerNext if self.task.is_some() => {
-                self.change_task(OpenTask::take_solution_step)?
-            }
+            Move::ClickerNext if self.task.is_some() => self.change_task(OpenTask::go_on)?,
             Move::Hint if self.task.is_some() => self.change_task(OpenTask::give_hint)?,
             _ => {
                 self.move_within_lesson(movement)?;
@@ -284,26 +287,16 @@ impl Guide {
         match movement {
             Move::Step | Move::Confirm if is_task => self.change_task(OpenTask::undo_mistake),
             Move::Forward if is_task => self.change_task(OpenTask::redo),
-            Move::Reset if is_task => self.change_task(|task, work| {
-                task.restart(work);
-                Ok(())
-            }),
-            Move::Back | Move::ClickerBack if self.has_steps_in_task() => {
-                self.change_task(|task, work| {
-                    task.undo(work);
-                    Ok(())
-                })
-            }
             Move::Step | Move::Confirm if takes_choice => self.confirm_choice(),
             // → turns the pages too, so one press too many must not give the answer away.
             Move::Forward if self.would_spoil_question() => Err(InputError::NoAnswerSelected),
             Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => {
                 self.advance_to(self.next_frame_index())
             }
-            Move::Back | Move::ClickerBack => self.go_to_previous_frame(),
+            Move::Back | Move::ClickerBack => self.go_back(movement),
             Move::NextMilestone => self.advance_to(self.next_page_start()),
             Move::PreviousMilestone => self.go_to_start_of_page(self.previous_frame_index()?),
-            Move::Reset => self.go_to_start_of_page(self.frame_index),
+            Move::Reset => self.start_page_over(),
             Move::First if self.frame_index == 0 => Err(InputError::AtFirstPage),
             Move::First => self.go_to_start_of_page(0),
             Move::Last if !self.has_next_page() => Err(InputError::AtLastPage),
@@ -321,7 +314,10 @@ impl Guide {
     /// Moves to frame `index`, clamped to the last frame.
     pub(crate) fn go_to_frame(&mut self, index: usize) {
         let page = self.work.page_frame_range(self.frame_index);
-        self.came_from_result &= page.contains(&index);
+        if !page.contains(&index) {
+            self.came_from_result = false;
+            self.wrong_picks.clear();
+        }
         self.frame_index = index.min(self.frames().len() - 1);
         self.has_reached_end |= self.is_at_last_frame();
         if matches!(self.frame().kind, FrameKind::Answer(_)) {
@@ -344,15 +340,35 @@ impl Guide {
         self.advance_to(self.work.page_frame_range(frame_index).start)
     }
 
-    fn go_to_previous_frame(&mut self) -> Result<(), InputError> {
-        let previous = self.work.frame_without_spoiler(self.previous_frame_index()?);
-        // Going back into a solved task shows the student's solution with one undo applied.
-        if let Some(mut run) = self.work.solution(previous).cloned() {
-            run.undo();
-            self.work.set_attempt(previous, run);
+    /// Shows the page as it is at first. The student's result stands.
+    fn start_page_over(&mut self) -> Result<(), InputError> {
+        for index in self.work.page_frame_range(self.frame_index) {
+            self.work.rewind_attempt(index);
         }
-        self.go_to_frame(previous);
-        Ok(())
+        self.wrong_picks.clear();
+        self.go_to_start_of_page(self.frame_index)
+    }
+
+    /// Goes back over a move of a task, or else to the previous frame.
+    fn go_back(&mut self, movement: Move) -> Result<(), InputError> {
+        if !self.has_steps_in_task() {
+            let previous = self.work.frame_without_spoiler(self.previous_frame_index()?);
+            let Some(solution) = self.work.solution(previous).cloned() else {
+                self.go_to_frame(previous);
+                return Ok(());
+            };
+            // Going back into a solved task takes back the last move of the student's solution.
+            self.work.set_attempt(previous, solution);
+            self.go_to_frame(previous);
+        }
+        self.change_task(|task, work| {
+            if movement == Move::ClickerBack {
+                task.go_back(work);
+            } else {
+                task.undo(work);
+            }
+            Ok(())
+        })
     }
 }
 
@@ -360,6 +376,10 @@ impl Guide {
 impl Guide {
     pub(crate) const fn choice_state(&self) -> ChoiceState {
         self.choice_state
+    }
+
+    pub(super) const fn wrong_picks(&self) -> &BTreeSet<usize> {
+        &self.wrong_picks
     }
 
     /// Returns the numbered choices of the current frame, in Markdown.
@@ -429,6 +449,8 @@ impl Guide {
         self.work.record_answer(self.frame_index, choice);
         if is_correct {
             self.go_to_frame(self.frame_index + 1);
+        } else {
+            self.wrong_picks.insert(index);
         }
         self.choice_state = ChoiceState::Picked(index);
     }
@@ -447,6 +469,11 @@ impl Guide {
     /// Returns `true` if the student has taken steps in the open task.
     pub fn has_steps_in_task(&self) -> bool {
         self.work.has_steps_in_task(self.frame_index)
+    }
+
+    /// Returns `true` if Page Down would show a move again that Page Up has gone back over.
+    pub(crate) fn has_move_to_retrace(&self) -> bool {
+        self.work.moves_to_retrace(self.frame_index) > 0
     }
 
     /// Returns why the open task can no longer be solved, if that is so.
@@ -530,6 +557,7 @@ impl Guide {
     /// Erases the student's work, and goes to the first frame.
     pub(crate) fn start_over(&mut self) {
         self.work.clear();
+        self.wrong_picks.clear();
         (self.has_reached_end, self.came_from_result) = (false, false);
         self.go_to_frame(0);
     }

@@ -20,6 +20,8 @@ pub(super) struct StudentWork {
     frames: Vec<LessonFrame>,
     /// The student's run in each task, keyed by the task's frame.
     attempts: BTreeMap<usize, RunTree>,
+    /// How many moves Page Up has gone back over in each attempt. This is not saved.
+    moves_to_retrace: BTreeMap<usize, usize>,
     /// The frames that show the student's solution to each task, keyed by the task's frame.
     solutions: BTreeMap<usize, Vec<LessonFrame>>,
     /// The first answer to each question, by the title of its page.
@@ -199,18 +201,36 @@ impl StudentWork {
         if has_seen_outcome || self.frames[index].shows_student_result() { index } else { exercise }
     }
 
-    /// Keeps `run` as the attempt at the task on frame `index`.
+    /// Keeps `run` as the attempt at the task on frame `index`, with nothing to retrace.
     pub(super) fn set_attempt(&mut self, index: usize, run: RunTree) {
         self.attempts.insert(index, run);
+        self.moves_to_retrace.remove(&index);
+    }
+
+    /// Takes the attempt on frame `index`, if there is one, back to the start of its task.
+    pub(super) fn rewind_attempt(&mut self, index: usize) {
+        if let Some(mut run) = self.attempts.remove(&index) {
+            run.jump_to_step(self.frames[index].run.step_number());
+            self.set_attempt(index, run);
+        }
+    }
+
+    /// Returns how many moves of the attempt on frame `index` Page Down would show again.
+    pub(super) fn moves_to_retrace(&self, index: usize) -> usize {
+        self.moves_to_retrace.get(&index).copied().unwrap_or(0)
+    }
+
+    pub(super) fn set_moves_to_retrace(&mut self, index: usize, count: usize) {
+        self.moves_to_retrace.insert(index, count);
     }
 
     /// Keeps `run` as the solution of the task on frame `index`. The attempt becomes that same run
     /// rewound to the task's start, so that the student can redo its steps.
-    pub(super) fn set_solution(&mut self, index: usize, mut run: RunTree) {
+    pub(super) fn set_solution(&mut self, index: usize, run: RunTree) {
         let following = &self.frames[index + 1..self.page_frame_range(index).end];
         self.solutions.insert(index, frames_for_student_solution(following, run.clone()));
-        run.jump_to_step(self.frames[index].run.step_number());
         self.set_attempt(index, run);
+        self.rewind_attempt(index);
     }
 
     /// Returns the student's solution of the task on frame `index`.

@@ -6,15 +6,12 @@ use itertools::Itertools;
 
 use super::student_work::StudentWork;
 use crate::engine::checker::BreadthFirstSearch;
-use crate::engine::sim::Action;
+use crate::engine::sim::{Action, ActionKind};
 use crate::engine::timeline::RunTree;
-use crate::lesson::{Help, Task};
+use crate::lesson::{Help, Task, check_restarts_only_crashed};
 use crate::tui::app::SEARCH_STEPS_PER_TIME_SLICE;
 use crate::tui::app::input::InputError;
-
-/// Rewinding from a dead end searches for a solution after each step back. Limiting the calls of
-/// [`OpenTask::advance_search`] keeps each search to a fraction of a second.
-const MAX_SEARCH_SLICES_PER_REWOUND_STEP: usize = 50;
+use crate::tui::scene::displayed_messages;
 
 /// A task, the hints given for it, and whether it can still be solved.
 ///
@@ -25,6 +22,8 @@ pub(super) struct OpenTask {
     /// The index of the [lesson's frame](crate::lesson::LessonFrame) that poses the task.
     frame_index: usize,
     hints_given: usize,
+    /// Whether the task opened half played, and has not changed since.
+    is_resumed: bool,
     solvability: Solvability,
 }
 
@@ -57,8 +56,13 @@ impl OpenTask {
             task: task.clone(),
             frame_index,
             hints_given: 0,
+            is_resumed: work.has_steps_in_task(frame_index),
             solvability: Solvability::Searching(Box::new(search)),
         })
+    }
+
+    pub(super) const fn is_resumed(&self) -> bool {
+        self.is_resumed
     }
 
     pub(super) const fn is_searching(&self) -> bool {
@@ -103,6 +107,7 @@ impl OpenTask {
         }
         let before = run.step_number();
         for action in actions {
+            check_restarts_only_crashed(&action, run.world())?;
             run.apply(action)?;
         }
         run.group_steps_since(before);
@@ -116,63 +121,86 @@ impl OpenTask {
         self.replace_attempt(work, run);
     }
 
+    /// Handles Page Up: goes back over a move, and leaves it for Page Down to show again.
+    pub(super) fn go_back(&mut self, work: &mut StudentWork) {
+        let count = work.moves_to_retrace(self.frame_index);
+        self.undo(work);
+        work.set_moves_to_retrace(self.frame_index, count + 1);
+    }
+
+    /// Handles Page Down: retraces a move that Page Up went back over, or else helps.
+    pub(super) fn go_on(&mut self, work: &mut StudentWork) -> Result<Option<Rewind>, InputError> {
+        if work.moves_to_retrace(self.frame_index) == 0 {
+            return self.undo_mistake_or_show_step(work);
+        }
+        self.redo(work)?;
+        Ok(None)
+    }
+
     pub(super) fn redo(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         let mut run = self.attempt(work).clone();
-        // With nothing to redo, → would deliver the selected message, so ask for a selection.
         if !run.redo() {
-            return Err(InputError::NoMessageSelected);
+            return Err(self.request_for_move(work));
         }
+        let count = work.moves_to_retrace(self.frame_index);
         self.replace_attempt(work, run);
+        work.set_moves_to_retrace(self.frame_index, count.saturating_sub(1));
         Ok(())
     }
 
-    pub(super) fn restart(&mut self, work: &mut StudentWork) {
-        let mut run = self.attempt(work).clone();
-        run.jump_to_step(work.frame(self.frame_index).run.step_number());
-        self.replace_attempt(work, run);
+    /// Returns the error for Space or → while no message is selected. It says what to do instead.
+    fn request_for_move(&self, work: &StudentWork) -> InputError {
+        let (run, view) = (self.attempt(work), &work.frame(self.frame_index).view);
+        let has_message =
+            displayed_messages(run, view).any(|message| !run.world().is_held(message));
+        if has_message && self.task.allows_kind(run, ActionKind::Deliver) {
+            return InputError::NoMessageSelected;
+        }
+        InputError::NoMoveMade(self.task.refusal_of_other_moves())
     }
 
     /// Rewinds from a dead end, where no hint could be followed, and shows the next hint. Once all
-    /// hints have been shown, takes a step of a solution instead.
+    /// hints have been shown, helps as Page Down does.
     pub(super) fn give_hint(
         &mut self,
         work: &mut StudentWork,
     ) -> Result<Option<Rewind>, InputError> {
         if !self.has_hint_left() {
-            return self.take_solution_step(work);
+            return self.undo_mistake_or_show_step(work);
         }
         work.record_help(self.frame_index, Help::Hint);
         self.hints_given += 1;
         Ok(self.undo_to_solvable_state(work))
     }
 
-    /// Rewinds from a dead end, if necessary, and then takes the next step of a solution. If it
-    /// still finds no solution, restarts the task.
-    pub(super) fn take_solution_step(
+    /// Rewinds from a dead end, or else takes the next step of a solution. If it knows neither of a
+    /// mistake nor of a solution, restarts the task.
+    fn undo_mistake_or_show_step(
         &mut self,
         work: &mut StudentWork,
     ) -> Result<Option<Rewind>, InputError> {
-        work.record_help(self.frame_index, Help::Solution);
-        let rewind = self.undo_to_solvable_state(work);
-        let mut attempt_fully_redone = self.attempt(work).clone();
-        attempt_fully_redone.jump_to_end();
-        if self.task.is_solved(&attempt_fully_redone) {
-            self.redo(work)?;
-            return Ok(rewind);
+        if let Some(rewind) = self.undo_to_solvable_state(work) {
+            return Ok(Some(rewind));
         }
-        let Some(action) = self.task.suggest_action(self.attempt(work)) else {
-            self.restart(work);
-            return Ok(Some(Rewind::AllMoves));
-        };
-        self.apply(work, vec![action])?;
-        Ok(rewind)
+        if let Some(action) = self.task.suggest_action(self.attempt(work)) {
+            work.record_help(self.frame_index, Help::Solution);
+            self.apply(work, vec![action])?;
+            return Ok(None);
+        }
+        // The key may have come before the verdict on a mistake, which the room should see first.
+        self.finish_search(work);
+        if self.mistake().is_some() {
+            return Ok(None);
+        }
+        self.replace_attempt(work, work.frame(self.frame_index).run.clone());
+        Ok(Some(Rewind::AllMoves))
     }
 
     /// Handles Space while no message is selected: goes back to before the mistake. If there is no
-    /// mistake, the error asks the student to select a message.
+    /// mistake, the error asks the student for a move.
     pub(super) fn undo_mistake(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         if self.mistake().is_none() {
-            return Err(InputError::NoMessageSelected);
+            return Err(self.request_for_move(work));
         }
         self.undo_to_solvable_state(work);
         Ok(())
@@ -196,6 +224,12 @@ impl OpenTask {
         };
     }
 
+    fn finish_search(&mut self, work: &mut StudentWork) {
+        while self.is_searching() {
+            self.advance_search(work);
+        }
+    }
+
     /// Returns `None` if there is no mistake to undo.
     fn undo_to_solvable_state(&mut self, work: &mut StudentWork) -> Option<Rewind> {
         let mut rewind = None;
@@ -205,9 +239,7 @@ impl OpenTask {
             // Otherwise → would redo the mistake.
             run.clear_redo();
             self.replace_attempt(work, run);
-            for _ in 0..MAX_SEARCH_SLICES_PER_REWOUND_STEP {
-                self.advance_search(work);
-            }
+            self.finish_search(work);
             rewind = Some(Rewind::Mistake);
         }
         rewind
@@ -219,6 +251,7 @@ impl OpenTask {
 
     /// Makes `run` the student's attempt or, if it reaches the goal, their solution.
     fn replace_attempt(&mut self, work: &mut StudentWork, run: RunTree) {
+        self.is_resumed = false;
         if self.task.is_solved(&run) {
             self.solvability = Solvability::Solved;
             work.set_solution(self.frame_index, run);
