@@ -10,9 +10,8 @@ use itertools::{Itertools, chain};
 
 use crate::cli::file_io::CliError;
 use crate::cli::{file_io, load};
-use crate::engine::narration::describe_upcoming_action;
 use crate::engine::protocol::{OnDuplicateRequest, ProtocolOptions};
-use crate::engine::sim::{ActionKind, Notation, Step};
+use crate::engine::sim::{ActionKind, Notation};
 use crate::engine::syntax::{PagePanel, Paragraph, SpanStyle, parse_markdown};
 use crate::engine::wording::format_count;
 use crate::lesson::{FrameKind, LessonFrame, Task, pseudocode_with_lesson_links};
@@ -220,11 +219,8 @@ fn allowed_actions_html(task: &Task) -> String {
 /// Returns the hints of `task`, and the steps that lead to `solved`, the frame after it.
 fn hints_and_solution_html(task: &Task, solved: &LessonFrame) -> String {
     let hints = task.hints.iter().map(|hint| markdown_to_block_html(&format!("**Hint:** {hint}")));
-    let describe = |step: &Step| {
-        let text = describe_upcoming_action(&solved.view, &step.before.world, &step.action);
-        format!("<li>{}</li>\n", encode_text(&text))
-    };
-    let steps = task.steps_in_attempt(&solved.run).into_iter().map(describe).join("");
+    let steps = task.describe_steps(&solved.run, &solved.view);
+    let steps = steps.iter().map(|text| format!("<li>{}</li>\n", encode_text(text))).join("");
     format!("{}<p><b>Solution:</b></p>\n<ol>\n{steps}</ol>\n", hints.format(""))
 }
 

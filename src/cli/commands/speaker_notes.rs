@@ -17,8 +17,7 @@ use crate::cli::file_io::CliError;
 use crate::cli::storage;
 use crate::cli::terminal;
 use crate::engine::syntax::{escape_unprintable, strip_markdown};
-use crate::lesson::LessonFrame;
-use crate::tui::app::{App, Key, Session};
+use crate::tui::app::{App, Guide, Key, Session};
 use crate::tui::widgets::wrap_with_hanging_indent;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -81,8 +80,8 @@ impl NotesPublisher {
 
     /// Writes the notes of the lesson that is open in `app`, if they have changed.
     pub(super) fn publish(&mut self, app: &App) {
-        let lesson_frame = app.workspace().sessions().first().and_then(Session::frame);
-        let notes = lesson_frame.map(notes_text);
+        let guide = app.workspace().sessions().first().and_then(Session::guide);
+        let notes = guide.map(notes_text);
         if notes == self.last_published {
             return;
         }
@@ -103,9 +102,10 @@ fn notes_file() -> Option<PathBuf> {
     Some(storage::data_dir()?.join("notes.txt"))
 }
 
-/// Returns the page's title, the text on screen, the notes and the correct answer, and the next
-/// page's title.
-fn notes_text(frame: &LessonFrame) -> String {
+/// Returns the page's title, the text on screen, the notes, the correct answer or the hints and
+/// the author's solution, and the next page's title.
+fn notes_text(guide: &Guide) -> String {
+    let frame = guide.frame();
     let (page, pages) = (frame.page_spec(), &frame.lesson.pages);
     let mut parts = vec![format!("{} ({} of {})", page.title, frame.page, pages.len())];
     if !frame.text.is_empty() {
@@ -115,8 +115,14 @@ fn notes_text(frame: &LessonFrame) -> String {
         parts.push(format!("Notes: {}", strip_markdown(notes)));
     }
     if let Some(question) = page.question() {
-        let answer = format!("Answer: {} {}", question.right.text, question.right.why);
+        let answer = format!("Answer: {}\n{}", question.right.text, question.right.why);
         parts.push(strip_markdown(&answer));
+    }
+    if let Some(task) = frame.task() {
+        parts.extend(task.hints.iter().map(|hint| format!("Hint: {}", strip_markdown(hint))));
+        let solved = &guide.frames()[guide.frame_index() + 1];
+        let steps = task.describe_steps(&solved.run, &solved.view);
+        parts.push(format!("Solution, from the start: {}", steps.join(" ")));
     }
     let next = frame.lesson.page_after(frame.page);
     let next = next.map_or("the end", |number| &pages[number - 1].title);
