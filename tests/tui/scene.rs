@@ -56,9 +56,11 @@ fn open_questions_and_exported_exercises_do_not_give_their_answers_away() {
         if !frame.is_exercise() {
             return;
         }
-        let mut scenes =
-            vec![Scene::figure(&on_screen), Scene::of(&SceneInput::for_page(&frame.run, frame))];
-        scenes.extend(frame.is_awaiting_answer().then_some(on_screen));
+        let mut scenes = vec![Scene::figure(&on_screen)];
+        if !frame.page_spec().keeps_marks {
+            scenes.push(Scene::of(&SceneInput::for_page(&frame.run, frame)));
+            scenes.extend(frame.is_awaiting_answer().then_some(on_screen));
+        }
         for scene in scenes {
             assert_eq!(giveaways(&scene), [""; 0], "{}/{}", frame.lesson.id, frame.page);
             hidden_rejections += scene

@@ -1,9 +1,10 @@
 //! Draws the text of a lesson. It usually goes in a panel below the cluster:
 //!
 //! ```text
-//! ─────────────────────────────── Slot 1: accepted by ───    the separator, or a grade
-//! ▌An acceptor never waits.             A0  A1  A2           an explanation, and the vote grid
-//!  What does A1 do?               0.0 A  ✓   ·   ·           the text
+//! ─────────────────────────────── Slot 1: accepted by ───    the separator
+//!  What does A1 do?                     A0  A1  A2           the text, and the vote grid
+//!  ✗ WRONG                        0.0 A  ✓   ·   ·           the banner with a grade
+//!  ▌An acceptor never waits.                                 an explanation or a hint
 //!  [1] Adopt the ballot                                      the choices of a question
 //!  [2] Wait
 //! ```
@@ -11,15 +12,16 @@
 //! A text that is the main point of its page goes above the cluster instead. On a page without a
 //! cluster, the text is centered.
 
+use itertools::chain;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Block, Borders, Clear, Padding, Widget};
+use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use super::ClickAreas;
-use super::text::{display_width, draw_lines, markdown_rows, nth_row, wrap_line};
-use super::theme::{BOLD, DIM, SELECTED, SUCCESS_FILL, VIOLATION};
+use super::text::{display_width, draw_lines, markdown_rows, wrap_line};
+use super::theme::{BOLD, DIM, FAULT, SELECTED, SUCCESS_FILL, VIOLATION};
 use crate::engine::narration::VoteGrid;
 use crate::engine::syntax::strip_markdown;
 use crate::tui::app::{ChoiceRow, ClickTarget, Grade, Key, TextPanel};
@@ -29,7 +31,7 @@ const MIN_HEIGHT: u16 = 5;
 /// Maximum panel height at which the vote grid is still shown beside the text.
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
 const MAX_HEIGHT: u16 = 10;
-/// A panel with an explanation may have this many rows more, because it keeps its text too.
+/// A panel with feedback may have this many rows more, because it keeps its text too.
 const EXTRA_ROWS_FOR_EXPLANATION: u16 = 3;
 /// Above this screen height, the panel grows by one row for every three rows of the screen.
 const MIN_SCREEN_HEIGHT_TO_GROW: u16 = 28;
@@ -59,7 +61,7 @@ impl TextPanelHeight {
         let text = &without_choices_that_are_ruled_out(text);
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
         let extra_max_rows =
-            extra_rows + EXTRA_ROWS_FOR_EXPLANATION * u16::from(!text.explanation.is_empty());
+            extra_rows + EXTRA_ROWS_FOR_EXPLANATION * u16::from(text.has_feedback());
         let height_with_grid = votes.map(VoteGrid::min_size).map(|grid| {
             required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
         });
@@ -92,12 +94,12 @@ impl TextPanelHeight {
     }
 }
 
-/// Returns a copy of `text`. Once the right answer is shown, the copy keeps only the choices that
-/// are marked right or wrong.
+/// Returns a copy of `text`. Once the right answer is shown, the copy keeps only that choice and
+/// the selected one.
 fn without_choices_that_are_ruled_out(text: &TextPanel) -> TextPanel {
     let mut trimmed = text.clone();
     if text.choices.iter().any(|choice| choice.grade == Some(Grade::Right)) {
-        trimmed.choices.retain(|choice| choice.grade.is_some());
+        trimmed.choices.retain(|choice| choice.grade == Some(Grade::Right) || choice.is_selected);
     }
     trimmed
 }
@@ -126,23 +128,25 @@ pub(super) fn draw(
             area = text_area;
         }
     }
-    let block = Block::new().borders(Borders::TOP).border_style(DIM).padding(Padding::left(1));
+    let text = if required_panel_height(text, area.width) <= area.height { text } else { trimmed };
+    // A banner does the separator's job if it comes first, or if there is no row for both.
+    let has_spare_row = required_panel_height(text, area.width) < area.height;
+    let has_separator = text.grade.is_none() || has_spare_row && !text.explanation.is_empty();
+    let borders = if has_separator { Borders::TOP } else { Borders::NONE };
+    let mut block = Block::new().borders(borders).border_style(DIM).padding(Padding::left(1));
+    if let Some(count) = text.deliveries_left.as_ref().filter(|_| has_separator) {
+        block = block.title(Span::styled(format!(" {count} "), BOLD.not_dim()));
+    }
     let body = Rect { width: body_width(area.width), ..block.inner(area) };
     block.render(area, buf);
-    draw_grade(text.grade, nth_row(area, 0), buf);
-    let has_room = required_panel_height(text, area.width) <= area.height;
-    draw_text_and_choices(if has_room { text } else { trimmed }, body, buf, clicks)
+    draw_text_and_choices(text, body.width, body, buf, clicks)
 }
 
-/// Draws `grade` as a colored banner in capitals, so that a whole classroom can read it.
-pub(super) fn draw_grade(grade: Option<Grade>, row: Rect, buf: &mut Buffer) {
-    let Some(grade) = grade else {
-        return;
-    };
+/// Returns `grade` as a colored banner in capitals, so that a whole classroom can read it.
+fn grade_banner(grade: Grade, width: u16) -> Line<'static> {
     let (symbol, fill) = symbol_and_fill(grade);
-    Clear.render(row, buf);
-    let word = grade.to_string().to_uppercase();
-    Line::styled(format!(" {symbol} {word}"), fill).render(row, buf);
+    let words = format!(" {symbol} {}", grade.to_string().to_uppercase());
+    Span::styled(format!("{words:<0$}", usize::from(width)), fill).into()
 }
 
 const fn symbol_and_fill(grade: Grade) -> (char, Style) {
@@ -181,10 +185,7 @@ pub(super) fn draw_text_only_page(
     };
     if !text.choices.is_empty() {
         // The extra row separates the question from its choices.
-        let body = centered(1);
-        let above = Rect { y: body.y.saturating_sub(1), height: 1, ..body };
-        draw_grade(text.grade, above.intersection(area), buf);
-        return draw_text_and_choices(text, body, buf, clicks);
+        return draw_text_and_choices(text, width, centered(1), buf, clicks);
     }
     let area = centered(TITLE_ROWS);
     let rule = Line::from("━".repeat(display_width(title).into()));
@@ -198,15 +199,16 @@ pub(super) fn draw_text_only_page(
     draw_prose(&text.markdown, body.centered_horizontally(Constraint::Length(widest)), 0, buf)
 }
 
-/// Draws the explanation and the text, and the choices at the bottom of `area`. If room is short,
+/// Draws the text and its explanation, and the choices at the bottom of `area`. If room is short,
 /// the choices give way first, because ↑ and ↓ can scroll through them.
 pub(super) fn draw_text_and_choices(
     text: &TextPanel,
+    banner_width: u16,
     area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) -> bool {
-    let rows = explanation_and_text_rows(text, area.width);
+    let rows = rows_above_choices(text, area.width, banner_width);
     let rows_left = area.height.saturating_sub(u16::try_from(rows.len()).unwrap_or(u16::MAX));
     let height = choices_height(&text.choices, area.width).min(rows_left.max(MIN_CHOICE_ROWS));
     let [text_area, choices_area] =
@@ -257,15 +259,25 @@ fn draw_choice(choice: &ChoiceRow, area: Rect, buf: &mut Buffer, clicks: &mut Cl
     }
 }
 
-/// Returns the rows above the choices. A bar sets the explanation apart from the text that follows.
-fn explanation_and_text_rows(text: &TextPanel, width: u16) -> Vec<Line<'static>> {
+/// Returns the text, the banner and the explanation, which a bar sets apart. Without an
+/// explanation, as after a solved task, the text itself is the news and follows the banner.
+fn rows_above_choices(text: &TextPanel, width: u16, banner_width: u16) -> Vec<Line<'static>> {
+    let banner = text.grade.map(|grade| grade_banner(grade, banner_width));
+    let mut text_rows = markdown_rows(&text.markdown, width, 0);
+    if text.explanation.is_empty() {
+        return chain(banner, text_rows).collect();
+    }
+    if text.has_feedback() {
+        for span in text_rows.iter_mut().flat_map(|row| &mut row.spans) {
+            span.style = DIM;
+        }
+    }
     let explanation_width = width.saturating_sub(display_width(EXPLANATION_BAR));
-    let mut rows = markdown_rows(&text.explanation, explanation_width, 0);
-    for row in &mut rows {
+    let mut explanation = markdown_rows(&text.explanation, explanation_width, 0);
+    for row in &mut explanation {
         row.spans.insert(0, EXPLANATION_BAR.into());
     }
-    rows.extend(markdown_rows(&text.markdown, width, 0));
-    rows
+    chain!(text_rows, banner, explanation).collect()
 }
 
 /// Draws `markdown` with `gap` rows between its paragraphs.
@@ -290,7 +302,12 @@ fn prose_height(markdown: &str, width: u16, gap: u16) -> u16 {
 fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
     let text = strip_markdown(&choice.text);
     match choice.grade.map(symbol_and_fill) {
-        Some((symbol, fill)) => Span::styled(format!("{text}\u{a0}{symbol}"), fill).into(),
+        Some((symbol, fill)) => {
+            // An earlier wrong pick has no fill, so that it's clear which one is being explained.
+            let is_earlier_pick = choice.grade == Some(Grade::Wrong) && !choice.is_selected;
+            let style = if is_earlier_pick { FAULT } else { fill };
+            Span::styled(format!("{text}\u{a0}{symbol}"), style).into()
+        }
         None if choice.is_selected => Span::styled(text, SELECTED).into(),
         None => Line::from(text),
     }
@@ -309,13 +326,13 @@ fn body_width(panel_width: u16) -> u16 {
     panel_width.saturating_sub(2).clamp(1, MAX_TEXT_WIDTH)
 }
 
-/// Returns the height of a panel of `width` columns, including its separator.
+/// Returns the height of a panel of `width` columns, including its separator or its banner.
 fn required_panel_height(text: &TextPanel, width: u16) -> u16 {
-    text_and_choices_height(text, body_width(width)).saturating_add(1)
+    text_and_choices_height(text, body_width(width)).saturating_add(text.grade.is_none().into())
 }
 
 pub(super) fn text_and_choices_height(text: &TextPanel, width: u16) -> u16 {
-    let prose_rows = explanation_and_text_rows(text, width).len();
+    let prose_rows = rows_above_choices(text, width, 0).len();
     let prose_height = u16::try_from(prose_rows).unwrap_or(u16::MAX);
     prose_height.saturating_add(choices_height(&text.choices, width))
 }
@@ -338,7 +355,7 @@ mod tests {
             ..TextPanel::default()
         };
         let mut buf = Buffer::empty(Rect::new(0, 0, 20, text_and_choices_height(&text, 20)));
-        draw_text_and_choices(&text, buf.area, &mut buf, &mut Vec::new());
+        draw_text_and_choices(&text, 20, buf.area, &mut buf, &mut Vec::new());
         assert_eq!(
             crate::tui::widgets::buffer_to_string(&buf),
             "Which?\n[1] Only the highest\n    ballot"

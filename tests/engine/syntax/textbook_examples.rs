@@ -107,5 +107,5 @@ fn tasks_forbid_unlisted_actions_and_explicit_ballots() {
         errors.iter().map(ToString::to_string).collect::<String>()
     };
     assert!(errors(r#""elect L0 5.0""#).contains("picks the ballot for you"));
-    assert!(errors(r#""propose L0 1 Noop", "elect L0""#).contains("allows only `elect`"));
+    assert!(errors(r#""propose L0 1 Noop", "elect L0""#).contains("allows only \"elect\""));
 }

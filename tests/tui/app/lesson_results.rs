@@ -41,7 +41,7 @@ fn result_says_how_each_question_and_task_went() {
         (QUESTION_PAGE, "> < right", "right at the first try"),
         (QUESTION_PAGE, "wrong right", "wrong at the first try"),
         (QUESTION_PAGE, "wrong z right", "wrong at the first try"),
-        (QUESTION_PAGE, "page-down", "skipped"),
+        (QUESTION_PAGE, "page-down", "answer shown"),
         (QUESTION_PAGE, "page-down left right", "answered after seeing"),
         (QUESTION_PAGE, "page-down left wrong", "answered after seeing"),
         (QUESTION_PAGE, "wrong space left right", "wrong at the first try"),
@@ -92,7 +92,11 @@ fn pages_revealed_by_random_keys(tui: &mut Tui, rng: &mut Rng) -> BTreeSet<usize
             continue;
         }
         let is_labeled = is_labeled_as_revealing(&tui.app, key);
-        let is_redo = key == Key::Right && tui.run_tree().steps_ahead() > 0 && tui.is_in_task();
+        let is_retraced =
+            tui.app.key_hints().iter().any(|hint| hint.key == key && hint.label == "show again");
+        let is_redo = (key == Key::Right || is_retraced)
+            && tui.run_tree().steps_ahead() > 0
+            && tui.is_in_task();
         // `Tui::press` would wait for the search that checks whether a task is still solvable.
         _ = tui.app.handle_key(key);
         let after = tui.frame();
@@ -129,7 +133,9 @@ fn only_a_key_that_says_so_reveals_anything_and_the_result_records_exactly_that(
             let is_admitted = if line.contains(", skipped") || line.contains(", tried") {
                 progress.help.get(page.title.as_str()) == Some(&Help::Solution)
             } else {
-                line.contains("after seeing") || line.contains("steps shown")
+                line.contains("after seeing")
+                    || line.contains("steps shown")
+                    || line.contains("answer shown")
             };
             assert_eq!(
                 is_admitted,
@@ -434,10 +440,9 @@ fn pages_that_are_done_say_so_when_they_are_seen_again() {
     play(tui.press("> >").does_not_show("already"), "solve");
     tui.press("z").shows("already solved");
 
-    // If the header has no room for both, the deliveries matter more.
     let mut tui = Tui::lesson(&lesson("roles"));
     tui.enter("j", "9").press_until("page-down", 20, |tui| !tui.is_in_task());
-    tui.press("<").shows("deliveries left: 8 of 8");
+    tui.press("<").shows("8 deliveries left").shows("already solved");
 }
 
 #[test]

@@ -342,7 +342,7 @@ fn reopened_lesson_looks_the_same_at_every_frame() {
 fn reopened_lesson_restores_an_attempt() {
     let mut tui = sample_page(TASK_PAGE);
     tui.apply("deliver L1>A0");
-    assert_eq!(reopen(tui.saved_progress()).text(), tui.text());
+    assert_eq!(reopen(tui.saved_progress()).text_of_resumed_task(), tui.text());
 }
 
 #[test]
@@ -429,7 +429,9 @@ fn reloaded_lesson_keeps_an_experiment_or_an_attempt() {
         let mut tui = sample_page(page);
         let screen = tui.apply(actions).text();
         tui.app.reload_lesson(Ok(Lesson::clone(&sample_lesson())));
-        assert_eq!(tui.press("esc").text(), screen);
+        let reloaded =
+            if tui.press("esc").is_in_task() { tui.text_of_resumed_task() } else { tui.text() };
+        assert_eq!(reloaded, screen);
     }
 }
 

@@ -346,8 +346,9 @@ fn open_question_reveals_no_rejection_chosen_command_or_color_of_a_hidden_ballot
             let screen = DrawnScreen::of(&tui);
             let is_marked = |(_, area)| screen.text_in(area).contains('✗');
             assert!(!screen.labels().any(is_marked), "{screen}");
+            let header = screen.text_in(screen.buf.area.rows().next().unwrap());
             assert!(
-                !screen.text_in(screen.buf.area.rows().next().unwrap()).contains(": A is chosen"),
+                question.page_spec().keeps_marks || !header.contains(": A is chosen"),
                 "{screen}"
             );
             for id in tui

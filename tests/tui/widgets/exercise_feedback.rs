@@ -10,7 +10,7 @@ use ratatui::style::{Color, Modifier};
 
 use crate::common::screen::{Tui, lesson};
 use crate::sample_in_debug_build;
-use crate::tui::fixtures::{DrawnScreen, lessons_to_page_through};
+use crate::tui::fixtures::{DrawnScreen, for_each_lesson_frame, lessons_to_page_through};
 
 const QUESTION: &str = r#"Page(title: "T", say: "S.", setup: ["elect L0"], kind: Question(
     ask: "Is it so?", right: (text: "Yes", why: "It is."), wrong: [(text: "No", why: "Look again.")], position: 1))"#;
@@ -74,9 +74,10 @@ fn every_wrong_answer_keeps_the_picture_the_question_and_all_choices_beside_its_
             let boxes = DrawnScreen::of(&tui).nodes().collect_vec();
             for (digit, choice) in (1..).zip(choices).filter(|(_, choice)| !choice.is_correct) {
                 let screen = tui.press(&digit.to_string()).does_not_show("Wrong.").text();
-                let (_, below_banner) = screen.split_once("✗ WRONG").unwrap();
+                let (above_banner, below_banner) = screen.split_once("✗ WRONG").unwrap();
+                assert!(shows_words(above_banner, &frame.text), "{screen}");
                 let all_choices = choices.iter().map(|choice| &choice.text);
-                let text = chain([&choice.feedback, &frame.text], all_choices).join("\n");
+                let text = chain([&choice.feedback], all_choices).join("\n");
                 assert!(shows_words(&below_banner.replace('▌', " "), &text), "{text}\n{screen}");
                 assert_eq!(DrawnScreen::of(&tui).nodes().collect_vec(), boxes, "{screen}");
                 wrong_answer_count += 1;
@@ -176,4 +177,43 @@ fn grade_banner_is_in_reverse_video_in_monochrome() {
     let (mut buf, _) = tui.draw();
     _ = widgets::draw(&tui.app, display, buf.area, &mut buf);
     assert!(buf[(20, y as u16)].modifier.contains(Modifier::REVERSED));
+}
+
+#[test]
+fn wrong_choices_keep_their_cross_while_the_page_is_open() {
+    let page = QUESTION.replace("wrong: [", r#"wrong: [(text: "Maybe", why: "Decide."), "#);
+    let mut tui = Tui::pages(&format!(r#"{page}, Page(title: "End", say: "Bye.")"#));
+    tui.press("2 3").shows("Maybe ✗").shows("No ✗");
+    tui.press("1").shows("Maybe ✗").shows("Yes ✓");
+    tui.press("space home").does_not_show("✗");
+    tui.press("2 z").does_not_show("✗");
+}
+
+#[test]
+fn question_can_keep_saying_what_is_chosen() {
+    let page = QUESTION.replace("elect L0", "elect L0; propose L0 1 A; deliver all");
+    Tui::pages(&page).does_not_show("chosen");
+    Tui::pages(&page.replace("kind:", "keeps_marks: true, kind:")).shows("A is chosen");
+}
+
+#[test]
+fn no_deliverable_message_is_a_dot_when_a_question_or_a_task_opens() {
+    let mut label_count = 0;
+    for_each_lesson_frame(|tui| {
+        if !tui.frame().is_exercise() {
+            return;
+        }
+        let screen = DrawnScreen::of(tui);
+        // A page with a sequence diagram has no boxes, and no labels.
+        if screen.nodes().next().is_none() {
+            return;
+        }
+        for message in tui.scene().picture.messages {
+            if message.is_deliverable() && message.has_own_label() {
+                assert!(screen.message_label(message.envelope).is_some(), "{screen}");
+                label_count += 1;
+            }
+        }
+    });
+    assert!(label_count > 100, "{label_count}");
 }

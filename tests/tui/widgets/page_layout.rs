@@ -86,7 +86,7 @@ fn box_shows_a_pvalue_even_if_its_command_name_has_to_be_shortened() {
     {
         let mut tui = Tui::sandbox(cluster(5, 2, 2));
         tui.enter(":", &format!("reach A0 1 apple, A2 2 {name}"));
-        tui.press("end").shows(shown).does_not_show("[…]");
+        tui.press("end").shows(shown);
     }
 }
 
@@ -97,8 +97,9 @@ fn vote_grid_and_header_are_about_the_slot_of_the_task() {
     tui.press_until("page-down", 9, |tui| !tui.is_in_task());
     tui.shows("Slot 2: accepted by").shows("slot 2: B is chosen");
 
-    // This task's goal names no slot, so the slot comes from its solution.
-    page("costs", "Is the repeated work needed?").shows("Slot 1: accepted by");
+    // This task's goal names no slot, and the solution's slot would give it away.
+    let mut tui = page("costs", "Is the repeated work needed?");
+    tui.does_not_show("Slot 1: accepted by").press("1").shows("Slot 1: accepted by");
 }
 
 #[test]

@@ -15,14 +15,14 @@ use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Rect, Size};
+use ratatui::layout::{Layout, Rect, Size};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use super::home;
 use crate::engine::protocol::MessageKind;
 use crate::engine::sim::Machine;
-use crate::tui::app::{App, ClickTarget, Overlay, PanelSize, PanelTab, Session};
+use crate::tui::app::{App, ClickTarget, Overlay, PanelSize, PanelTab, Session, TextPanel};
 use crate::tui::scene::picture::{MessageState, MessageView};
 use crate::tui::scene::{Scene, StatusLineTopic};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
@@ -243,7 +243,9 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
         Some(frame) if frame.task().is_some() || frame.shows_student_result() => String::new(),
         Some(_) | None => heading.lesson,
     };
-    let parts = [&lesson, heading.earlier_work, &heading.position];
+    let deliveries_left =
+        app.text_panel().and_then(|text| text.deliveries_left).unwrap_or_default();
+    let parts = [&lesson, heading.earlier_work, &heading.position, &deliveries_left];
     let status = match scene.filter(|_| frame.is_none()) {
         Some(scene) => Line::from(verdict_spans(scene, WIDTH_BEFORE_WRAPPING)),
         None => Line::from(parts.iter().filter(|part| !part.is_empty()).join(" · ")),
@@ -302,17 +304,23 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Phon
             })
         }
         (None, Some(scene)) if has_user_opened_panel(app) => panel_section(app, scene, width),
-        (None, Some(_)) => {
-            let text = app.text_panel()?;
-            let rows = text_panel::text_and_choices_height(&text, WIDTH_BEFORE_WRAPPING);
-            let grade_rows = u16::from(text.grade.is_some());
-            let size = Size::new(WIDTH_BEFORE_WRAPPING, grade_rows + rows);
-            PhoneSection::render_wrappable(size, |area, buf, clicks| {
-                let grade_area = Rect::new(0, 0, width, grade_rows);
-                text_panel::draw_grade(text.grade, grade_area, buf);
-                let body = Rect::new(0, grade_rows, area.width, rows);
-                text_panel::draw_text_and_choices(&text, body, buf, clicks);
-            })
+        (None, Some(_)) => lesson_text_section(app.text_panel()?, width),
+    })
+}
+
+/// Returns the text of a lesson. Its grade and its explanation come first, because a long text
+/// would push them out of sight.
+fn lesson_text_section(text: TextPanel, width: u16) -> PhoneSection {
+    let feedback =
+        TextPanel { grade: text.grade, explanation: text.explanation, ..TextPanel::default() };
+    let parts = [feedback, TextPanel { grade: None, explanation: String::new(), ..text }];
+    let heights = parts
+        .each_ref()
+        .map(|part| text_panel::text_and_choices_height(part, WIDTH_BEFORE_WRAPPING));
+    let size = Size::new(WIDTH_BEFORE_WRAPPING, heights.into_iter().fold(0, u16::saturating_add));
+    PhoneSection::render_wrappable(size, |area, buf, clicks| {
+        for (part, area) in parts.iter().zip(Layout::vertical(heights).areas::<2>(area)) {
+            text_panel::draw_text_and_choices(part, width, area, buf, clicks);
         }
     })
 }

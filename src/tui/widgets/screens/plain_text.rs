@@ -1,6 +1,7 @@
 //! The open menu, the tabbed panel or the lesson's text as plain lines. These are for *line mode*
 //! (`--plain`), which prints text for screen readers instead of drawing.
 
+use itertools::chain;
 use ratatui::layout::Size;
 use ratatui::text::Line;
 
@@ -84,13 +85,20 @@ fn lesson_text_lines(app: &App) -> Vec<String> {
         let grade = choice.grade.map(|grade| format!(" ({grade})")).unwrap_or_default();
         format!("{marker} [{}] {}{grade}", choice.number, strip_markdown(&choice.text))
     };
-    let mut lines = Vec::from_iter(text.grade.map(|grade| match grade {
+    let grade = text.grade.map(|grade| match grade {
         Grade::Right => "Right.".to_owned(),
         Grade::Wrong => "Wrong.".to_owned(),
         Grade::Mistake => "Mistake.".to_owned(),
         Grade::Solved | Grade::EndOfImpossibleTask => format!("Task {grade}."),
-    }));
-    lines.extend([&text.explanation, &text.markdown].map(|markdown| strip_markdown(markdown)));
+    });
+    let [prose, explanation] =
+        [&text.markdown, &text.explanation].map(|markdown| strip_markdown(markdown));
+    let mut lines: Vec<_> = if explanation.is_empty() {
+        chain(grade, [prose]).collect()
+    } else {
+        chain!([prose], grade, [explanation]).collect()
+    };
     lines.extend(text.choices.iter().map(choice_line));
+    lines.extend(text.deliveries_left);
     lines
 }

@@ -3,6 +3,8 @@
 //! Three kinds of [`LessonFrame`] have choices: a question, the frame that reveals its answer, and
 //! the result at the end of a lesson, whose choices lead back to the questions and tasks.
 
+use std::collections::BTreeSet;
+
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice};
 
 /// An answer to pick from.
@@ -57,13 +59,23 @@ impl ChoiceState {
         }
     }
 
-    /// Returns the rows for `texts`, which are the choices on `frame`.
-    pub(super) fn rows(self, frame: &LessonFrame, texts: Vec<String>) -> Vec<ChoiceRow> {
+    /// Returns the rows for `texts`, which are the choices on `frame`. Earlier `wrong_picks` keep
+    /// their grade.
+    pub(super) fn rows(
+        self,
+        frame: &LessonFrame,
+        texts: Vec<String>,
+        wrong_picks: &BTreeSet<usize>,
+    ) -> Vec<ChoiceRow> {
         let row = |(index, text)| ChoiceRow {
             number: index + 1,
             text,
             is_selected: self.selected(frame) == Some(index),
-            grade: self.grade(frame, index),
+            grade: if wrong_picks.contains(&index) {
+                Some(Grade::Wrong)
+            } else {
+                self.grade(frame, index)
+            },
         };
         texts.into_iter().enumerate().map(row).collect()
     }

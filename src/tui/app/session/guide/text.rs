@@ -1,19 +1,22 @@
 //! The text below a lesson's picture, and the position in the header. Both depend on the current
 //! *frame*, which is what the lesson shows between two key presses.
 
+use std::collections::BTreeSet;
+
 use itertools::{Itertools, chain, iproduct};
 
 use super::choice::{ChoiceRow, ChoiceState, Grade, quiz_choices};
 use super::state::{AfterLastFrame, Guide};
 use crate::engine::narration::VoteGrid;
+use crate::engine::wording::format_count;
 use crate::lesson::{FrameKind, LessonFrame};
 use crate::tui::scene::{SceneInput, vote_grid};
 
 /// The text of a frame, and the answers to pick from.
 #[derive(Clone, Default)]
 pub struct TextPanel {
-    /// Why an answer is right or wrong, or why a move was a mistake, in Markdown. It goes between
-    /// the banner with the `grade` and the text. It is empty if there is nothing to explain.
+    /// Why an answer is right or wrong, why a move was a mistake, or a hint, in Markdown. It goes
+    /// below the text and the banner with the `grade`. It is empty if there is nothing to explain.
     pub explanation: String,
     /// The text, in the Markdown subset of lessons.
     pub markdown: String,
@@ -23,21 +26,32 @@ pub struct TextPanel {
     pub grade: Option<Grade>,
     /// Whether the text poses a task. A task needs room for one more status line, "Next:".
     pub is_task: bool,
+    /// A text such as `5 deliveries left`, in a task that limits them.
+    pub deliveries_left: Option<String>,
+}
+
+impl TextPanel {
+    /// Returns `true` if the explanation is about an answer or a mistake, and so is not a hint.
+    pub const fn has_feedback(&self) -> bool {
+        !self.explanation.is_empty() && (!self.is_task || self.grade.is_some())
+    }
 }
 
 /// Returns the text of the current frame, with its choices.
 pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
     let frame = guide.frame();
-    let panel = panel_of(frame, guide.choice_state());
-    match frame.kind {
+    let panel = panel_of(frame, guide.choice_state(), guide.wrong_picks());
+    match &frame.kind {
         FrameKind::StudentResult => TextPanel {
             markdown: guide.progress().result_summary(&frame.lesson),
-            choices: guide.choice_state().rows(frame, guide.choice_texts()),
+            choices: guide.choice_state().rows(frame, guide.choice_texts(), &BTreeSet::new()),
             ..panel
         },
-        FrameKind::Task(_) => TextPanel {
-            explanation: guide.mistake().unwrap_or_default().to_owned(),
-            markdown: task_text(guide),
+        FrameKind::Task(task) => TextPanel {
+            deliveries_left: task
+                .deliveries_left(guide.run())
+                .map(|count| format_count(count, "delivery left", "deliveries left")),
+            explanation: mistake_or_hint(guide),
             grade: guide.mistake().map(|_| Grade::Mistake),
             ..panel
         },
@@ -58,25 +72,31 @@ pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
             FrameKind::Task(_) => &frame.runs_for_layout,
             _ => std::slice::from_ref(&frame.run),
         };
-        let wrong = quiz_choices(frame).iter().positions(|choice| !choice.is_correct);
-        let picks = wrong.map(ChoiceState::Picked);
+        let wrong: BTreeSet<_> =
+            quiz_choices(frame).iter().positions(|choice| !choice.is_correct).collect();
+        let picks = wrong.iter().copied().map(ChoiceState::Picked);
         for (run, choice_state) in iproduct!(runs, chain([ChoiceState::Untouched], picks)) {
             let votes = vote_grid(&SceneInput::for_page(run, frame));
-            texts.push((panel_of(frame, choice_state), votes));
+            texts.push((panel_of(frame, choice_state, &wrong), votes));
         }
     }
     texts
 }
 
 /// Returns the author's text of `frame`, and the feedback on the selected choice.
-fn panel_of(frame: &LessonFrame, choice_state: ChoiceState) -> TextPanel {
+fn panel_of(
+    frame: &LessonFrame,
+    choice_state: ChoiceState,
+    wrong_picks: &BTreeSet<usize>,
+) -> TextPanel {
     let texts = quiz_choices(frame).iter().map(|choice| choice.text.clone());
     TextPanel {
         explanation: choice_state.explanation(frame).unwrap_or_default(),
         markdown: frame.text.clone(),
-        choices: choice_state.rows(frame, texts.collect()),
+        choices: choice_state.rows(frame, texts.collect(), wrong_picks),
         grade: choice_state.grade_of_answer(frame),
         is_task: frame.task().is_some(),
+        deliveries_left: None,
     }
 }
 
@@ -92,27 +112,24 @@ fn task_grade(guide: &Guide) -> Option<Grade> {
     }
 }
 
-/// Returns the latest hint and the instructions. A mistake takes the place of the hint.
-fn task_text(guide: &Guide) -> String {
-    let hint = guide.latest_hint().filter(|_| guide.mistake().is_none());
-    let hint = hint.map(|hint| format!("**Hint:** {hint}"));
-    chain(hint, [guide.frame().text.clone()]).join("\n")
+/// Returns the explanation of the mistake, or else the latest hint, or else an empty string.
+fn mistake_or_hint(guide: &Guide) -> String {
+    match (guide.mistake(), guide.latest_hint()) {
+        (Some(reason), _) => reason.to_owned(),
+        (None, Some(hint)) => format!("**Hint:** {hint}"),
+        (None, None) => String::new(),
+    }
 }
 
-/// Returns the position in the lesson, such as `23 of 39 (2/4)` for the second frame of page 23. In
-/// a task that limits the deliveries, returns how many are left instead.
+/// Returns the position in the lesson, such as `23 of 39 (2/4)` for the second frame of page 23.
 pub(crate) fn position_label(guide: &Guide) -> String {
     let frame = guide.frame();
-    let delivery_budget = frame.task().and_then(|task| task.deliveries_left_and_limit(guide.run()));
-    match (delivery_budget, guide.after_last_frame()) {
-        (Some((left, limit)), _) => format!("deliveries left: {left} of {limit}"),
-        (None, AfterLastFrame::CloseSession) => String::new(),
-        _ if frame.shows_student_result() => String::new(),
-        (None, AfterLastFrame::Stay | AfterLastFrame::OpenNextLesson(_)) => {
-            let page = format!("{} of {}", frame.page, frame.lesson.pages.len());
-            page + &frame_counter(guide).unwrap_or_default()
-        }
+    let is_faq_entry = matches!(guide.after_last_frame(), AfterLastFrame::CloseSession);
+    if is_faq_entry || frame.shows_student_result() {
+        return String::new();
     }
+    let page = format!("{} of {}", frame.page, frame.lesson.pages.len());
+    page + &frame_counter(guide).unwrap_or_default()
 }
 
 /// Returns a label for a question or task that looks untouched, but that the student did earlier.
