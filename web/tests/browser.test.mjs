@@ -312,6 +312,25 @@ test("the mouse presses keys, delivers messages and picks nodes", async () => {
   await waitForText(page, "CRASHED")
 })
 
+test("the mouse picks a row of a popup", async () => {
+  const page = await open("#sandbox")
+  await click(page, "[f]")
+  await screenshot(page, "desktop-faults")
+  await click(page, "crash a node")
+  await click(page, "[A1]")
+  await waitForText(page, "CRASHED")
+})
+
+test("a reload resumes a half-played task", async () => {
+  const page = await open("#introduction/7")
+  await press(page, "2")
+  await waitForText(page, "2 deliveries left")
+  await page.reload()
+  await waitForText(page, "2 deliveries left")
+  await press(page, "2", "PageDown")
+  await waitForText(page, "SOLVED")
+})
+
 test("AltGr types a character, while Ctrl is left to the browser", async () => {
   const page = await open("#sandbox")
   await press(page, ":", "Control+Alt+@", "Control+b")
@@ -524,9 +543,9 @@ for (const { fragment, ending } of builtInTasks()) {
 
 test("phone: a seventh and an eighth message are in sight too", async () => {
   const page = await open("#review/2", { ...PHONE, reducedMotion: "reduce" })
-  await press(page, ...Array(7).fill("PageDown"))
-  await tapInSight(page.locator("#messages button", { hasText: /^7/ }))
-  await waitForText(page, "SOLVED", "#text")
+  await press(page, ..."445566")
+  await tapInSight(page.locator("#messages button", { hasText: /^8/ }))
+  await waitForText(page, "accepts", "#text")
 })
 
 test("phone: messages that don't fit leave room for a mistake, and say that there are more", async () => {
@@ -537,16 +556,18 @@ test("phone: messages that don't fit leave room for a mistake, and say that ther
 })
 
 test("phone: a prompt in a task keeps the instruction, and a tenth message has a button", async () => {
-  const page = await open("#colocated-roles/4", { ...PHONE, reducedMotion: "reduce" })
+  const page = await open("", { ...PHONE, reducedMotion: "reduce" })
+  await dropLesson(page, LESSON.replace("hints:", "allow: [deliver, elect], hints:"))
+  await press(page, "1", ">")
   await tap(page, "elect")
-  await waitForText(page, "You may start an election.", "#text")
-  await press(page, "1", ..."e2e1e2e1e2")
+  await waitForText(page, "Make A1 promise ballot 0.0.", "#text")
+  await press(page, "1", "e", "0")
   assert.equal(await page.locator("#messages button").count(), 12)
 })
 
 test("phone: the panel of events follows the run", async () => {
   const page = await open("#sandbox", { ...PHONE, reducedMotion: "reduce" })
-  await press(page, ">", ">", ">", "Tab")
+  await press(page, ">", ">", ">", ">", "Tab")
   for (const step of [35, 36]) {
     await assertReadable(page.locator("#text .columns", { hasText: new RegExp(`^${step} `) }))
     await tap(page, "step")
