@@ -134,7 +134,7 @@ pub(super) fn draw(
     let has_separator = text.grade.is_none() || has_spare_row && !text.explanation.is_empty();
     let borders = if has_separator { Borders::TOP } else { Borders::NONE };
     let mut block = Block::new().borders(borders).border_style(DIM).padding(Padding::left(1));
-    if let Some(count) = text.deliveries_left.as_ref().filter(|_| has_separator) {
+    if let Some(count) = text.deliveries_left.as_ref().filter(|_| text.grade.is_none()) {
         block = block.title(Span::styled(format!(" {count} "), BOLD.not_dim()));
     }
     let body = Rect { width: body_width(area.width), ..block.inner(area) };
@@ -143,9 +143,10 @@ pub(super) fn draw(
 }
 
 /// Returns `grade` as a colored banner in capitals, so that a whole classroom can read it.
-fn grade_banner(grade: Grade, width: u16) -> Line<'static> {
+fn grade_banner(grade: Grade, deliveries_left: Option<&str>, width: u16) -> Line<'static> {
     let (symbol, fill) = symbol_and_fill(grade);
-    let words = format!(" {symbol} {}", grade.to_string().to_uppercase());
+    let word = grade.to_string().to_uppercase();
+    let words = format!(" {symbol} {word}   {}", deliveries_left.unwrap_or_default());
     Span::styled(format!("{words:<0$}", usize::from(width)), fill).into()
 }
 
@@ -262,7 +263,8 @@ fn draw_choice(choice: &ChoiceRow, area: Rect, buf: &mut Buffer, clicks: &mut Cl
 /// Returns the text, the banner and the explanation, which a bar sets apart. Without an
 /// explanation, as after a solved task, the text itself is the news and follows the banner.
 fn rows_above_choices(text: &TextPanel, width: u16, banner_width: u16) -> Vec<Line<'static>> {
-    let banner = text.grade.map(|grade| grade_banner(grade, banner_width));
+    let banner =
+        text.grade.map(|grade| grade_banner(grade, text.deliveries_left.as_deref(), banner_width));
     let mut text_rows = markdown_rows(&text.markdown, width, 0);
     if text.explanation.is_empty() {
         return chain(banner, text_rows).collect();

@@ -217,3 +217,12 @@ fn no_deliverable_message_is_a_dot_when_a_question_or_a_task_opens() {
     });
     assert!(label_count > 100, "{label_count}");
 }
+
+#[test]
+fn count_of_deliveries_is_shown_once_after_a_mistake() {
+    for (width, height) in [(80, 24), (100, 30), (120, 36)] {
+        let mut tui = Tui::lesson(&lesson("costs"));
+        let screen = tui.resize(width, height).enter("j", "8").press("4").shows("MISTAKE").text();
+        assert_eq!(screen.matches("4 deliveries left").count(), 1, "{screen}");
+    }
+}
