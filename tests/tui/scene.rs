@@ -57,7 +57,11 @@ fn open_questions_and_exported_exercises_do_not_give_their_answers_away() {
             return;
         }
         let mut scenes = vec![Scene::figure(&on_screen)];
-        if !frame.page_spec().keeps_marks {
+        if frame.page_spec().keeps_marks {
+            let mut shown = giveaways(&on_screen);
+            shown.retain(|giveaway| !["rejection", "quorum"].contains(giveaway));
+            assert_eq!(shown, [""; 0], "{}/{}", frame.lesson.id, frame.page);
+        } else {
             scenes.push(Scene::of(&SceneInput::for_page(&frame.run, frame)));
             scenes.extend(frame.is_awaiting_answer().then_some(on_screen));
         }

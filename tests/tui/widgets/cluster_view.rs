@@ -263,7 +263,7 @@ fn narrow_box_shows_its_newest_pvalue() {
     let mut tui = Tui::lesson(&lesson("reconfiguration"));
     tui.resize(80, 24);
     tui.press_until("page-down", 20, |tui| !tui.world().acceptors()[0].state.accepted.is_empty());
-    tui.shows("cfg⟩]");
+    tui.shows("cfg⟩]").does_not_show("[+1]");
 }
 
 /// Opens a sandbox in which every acceptor has accepted a pvalue for each of `slots` slots.
@@ -340,7 +340,7 @@ fn narrow_table_shows_the_last_pvalue_beside_a_message() {
     let mut tui = Tui::sandbox(Cluster { standby: 3, ..cluster(9, 5, 5) });
     tui.apply("elect L0; propose L0 1 put k v; deliver all");
     tui.apply("propose L0 2 put k w; deliver L0>A8");
-    tui.shows("⟨0.0,1,A⟩]").shows("+1⟨0.0,2,B⟩");
+    tui.shows("⟨0.0,1,A⟩]").shows("+1⟨0.0,2,B⟩").does_not_show("[+1]").does_not_show("[+2]");
 }
 
 fn cluster_text(tui: &Tui, size: (u16, u16)) -> String {
