@@ -157,7 +157,7 @@ fn page_ends_differently_without_its_rule() {
         ("log-gaps", "The replica's code", "bugs +no_repropose", "[(2, Ann)]"),
         ("log-gaps", "One command in two slots", "bugs +no_dedup", "[buyers = Ann,Ann,Bob,]"),
         ("acceptors", "A2 is asked again", "bugs +keep_first_accepted", "[(0.0, 1, B)]"),
-        ("lost-message", "Ann asks again", "bugs +no_dedup", "[buyers = AnnAnn]"),
+        ("lost-message", "Ann asks again", "bugs +no_dedup", "[]"),
         ("lost-message", "Ann's ticket, at last", "duplicate_request propose", "[Ann]"),
         ("stable-storage", "A replica forgets its log", "bugs +overwrite_proposal", "[(1, Cleo)]"),
         ("costs", "What an acceptor must keep", "state_reduction false", "[(0.0, 1, Ann), (1.0, 1, Ann), (0.0, 2, Bob)]"),

@@ -86,6 +86,13 @@ pub enum Op {
         /// The suffix to append.
         value: String,
     },
+    /// Sets a key, unless it has a value already. The lessons sell a seat with it.
+    Buy {
+        /// The key to take, such as a seat.
+        key: String,
+        /// Its value, such as the buyer's name.
+        value: String,
+    },
     /// Does nothing, but occupies a slot.
     Noop,
     /// If decided in slot `s`, replaces the acceptors from slot `s + WINDOW` on. The new set may be
@@ -112,6 +119,11 @@ impl Op {
                 let old = app.get(key).cloned().unwrap_or_default();
                 store(app, key, old + value)
             }
+            Self::Buy { key, .. } if app.contains_key(key) => OpResult::SoldOut,
+            Self::Buy { key, value } => match store(app, key, value.clone()) {
+                OpResult::Value(_) => OpResult::Ticket,
+                failure => failure,
+            },
             Self::Noop | Self::Reconfigure(_) => OpResult::Done,
         }
     }
@@ -131,6 +143,7 @@ impl fmt::Display for Op {
             Self::Put { key, value } => write!(f, "put {key} {value}"),
             Self::Get { key } => write!(f, "get {key}"),
             Self::Append { key, value } => write!(f, "append {key} {value}"),
+            Self::Buy { key, value } => write!(f, "buy {key} {value}"),
             Self::Noop => f.write_str("noop"),
             Self::Reconfigure(acceptors) => {
                 f.write_str("reconfigure")?;
@@ -149,6 +162,10 @@ pub enum OpResult {
     Absent,
     /// The operation has no value to return.
     Done,
+    /// [`Op::Buy`] took the key.
+    Ticket,
+    /// [`Op::Buy`] found the key taken, so the store is unchanged.
+    SoldOut,
     /// The key or its new value would be longer than 200 bytes, so the store is unchanged.
     TooLong,
 }
@@ -159,6 +176,8 @@ impl fmt::Display for OpResult {
             Self::Value(value) => f.write_str(value),
             Self::Absent => f.write_str("none"),
             Self::Done => f.write_str("ok"),
+            Self::Ticket => f.write_str("ticket"),
+            Self::SoldOut => f.write_str("sold out"),
             Self::TooLong => write!(f, "error: longer than {MAX_STORED_BYTES} bytes"),
         }
     }
@@ -179,6 +198,16 @@ mod tests {
         assert_eq!(append.perform(&mut app), OpResult::Value("vw".into()));
         assert_eq!(get.perform(&mut app), OpResult::Value("vw".into()));
         assert_eq!(Op::Noop.perform(&mut app), OpResult::Done);
+    }
+
+    #[test]
+    fn only_the_first_buyer_of_a_seat_gets_a_ticket() {
+        let mut app = KeyValueStore::new();
+        let buy = |seat: &str, buyer: &str| Op::Buy { key: seat.into(), value: buyer.into() };
+        assert_eq!(buy("seat1", "Ann").perform(&mut app), OpResult::Ticket);
+        assert_eq!(buy("seat1", "Bob").perform(&mut app), OpResult::SoldOut);
+        assert_eq!(buy("seat2", "Bob").perform(&mut app), OpResult::Ticket);
+        assert_eq!(app["seat1"], "Ann");
     }
 
     #[test]

@@ -140,7 +140,7 @@ impl ProtocolContext {
     pub fn reconfiguration_acceptors(&self, id: CommandId) -> Option<&BTreeSet<AcceptorId>> {
         match &self.command(id)?.op {
             Op::Reconfigure(acceptors) => Some(acceptors),
-            Op::Put { .. } | Op::Get { .. } | Op::Append { .. } | Op::Noop => None,
+            Op::Put { .. } | Op::Get { .. } | Op::Append { .. } | Op::Buy { .. } | Op::Noop => None,
         }
     }
 

@@ -261,8 +261,8 @@ impl Action {
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum ActionKind {
-    /// A client submits a command: `submit C0 put k1 v1`, or `get k1`, `append k1 v1` or `noop`.
-    /// `submit C0 A` retries command A.
+    /// A client submits a command: `submit C0 put k1 v1`, or `get k1`, `append k1 v1`,
+    /// `buy seat Ann` or `noop`. `submit C0 A` retries command A.
     Submit,
     /// A leader starts phase 1: `elect L0`, or `elect L1 5.1` to pick the ballot.
     Elect,

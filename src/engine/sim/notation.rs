@@ -147,6 +147,9 @@ impl Notation {
             Op::Append { key, value } => {
                 format!("append {} {}", self.key_or_value(key), self.key_or_value(value))
             }
+            Op::Buy { key, value } => {
+                format!("buy {} {}", self.key_or_value(key), self.key_or_value(value))
+            }
             Op::Get { key } => format!("get {}", self.key_or_value(key)),
             Op::Noop | Op::Reconfigure(_) => op.to_string(),
         }
@@ -156,7 +159,11 @@ impl Notation {
     pub fn result(self, result: &OpResult) -> String {
         match result {
             OpResult::Value(value) => self.key_or_value(value),
-            OpResult::Absent | OpResult::Done | OpResult::TooLong => result.to_string(),
+            OpResult::Absent
+            | OpResult::Done
+            | OpResult::Ticket
+            | OpResult::SoldOut
+            | OpResult::TooLong => result.to_string(),
         }
     }
 

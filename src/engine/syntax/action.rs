@@ -250,6 +250,10 @@ fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
             key: argument("a key, as in `Append k1 v1`")?,
             value: argument("a value, as in `Append k1 v1`")?,
         },
+        "buy" => Op::Buy {
+            key: argument("a key, as in `Buy seat Ann`")?,
+            value: argument("a value, as in `Buy seat Ann`")?,
+        },
         "noop" => Op::Noop,
         "reconfigure" => Op::Reconfigure(parse_acceptors(lexer)?),
         _ => {

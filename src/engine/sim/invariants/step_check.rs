@@ -141,7 +141,7 @@ fn last_completed_write(
 
 fn written_key(context: &ProtocolContext, command: CommandId) -> Option<&String> {
     match &context.command(command)?.op {
-        Op::Put { key, .. } | Op::Append { key, .. } => Some(key),
+        Op::Put { key, .. } | Op::Append { key, .. } | Op::Buy { key, .. } => Some(key),
         Op::Get { .. } | Op::Noop | Op::Reconfigure(_) => None,
     }
 }
