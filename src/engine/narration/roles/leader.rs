@@ -459,11 +459,14 @@ impl LeaderStepNarrator<'_> {
         let scout_configuration = self.before.scouts.get(&ballot).map(|scout| scout.configuration);
         let message_configuration = self.delivered_message().and_then(Message::configuration);
         let configuration = message_configuration.or(scout_configuration).unwrap_or_default();
-        let quorum = after
-            .world
-            .context()
-            .quorum(Phase::One, configuration)
-            .with_replies(after.history().acceptors_that_promised(ballot));
+        // A promise that is still in flight has not helped to elect the leader.
+        let missing = self.step.handler_branches().find_map(|branch| match branch {
+            HandlerBranch::Scout(ScoutBranch::P1bCounted { waitfor, .. }) => Some(*waitfor),
+            _ => None,
+        });
+        let promised = after.history().acceptors_that_promised(ballot);
+        let counted = promised.filter(|id| !missing.is_some_and(|missing| missing.contains(id)));
+        let quorum = after.world.context().quorum(Phase::One, configuration).with_replies(counted);
         // A bug can make a leader active without a quorum of promises.
         if !quorum.is_reached() {
             let promises = spell_count_with_noun(quorum.replies().count(), "promise");
