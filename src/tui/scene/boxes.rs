@@ -138,7 +138,7 @@ fn client_view<'a>(input: &SceneInput<'a>, id: ClientId) -> Option<ClientView<'a
         name: name_view(input, id.into()),
         command: latest.and_then(|id| Some((id, &context.command(id)?.op))),
         is_up: input.run.world().is_up(id.into()),
-        is_done: pending.is_none(),
+        response: latest.and_then(|id| client.responses.get(&id)),
         time_waited: pending.and_then(|id| clock?.metrics().pending_command_age(id, input.now?)),
     })
 }

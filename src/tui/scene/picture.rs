@@ -23,7 +23,9 @@
 use std::time::Duration;
 
 use crate::engine::narration::{Tally, VisibleField};
-use crate::engine::protocol::{Ballot, Cluster, CommandId, Op, ProcessId, QuorumTally, Slot};
+use crate::engine::protocol::{
+    Ballot, Cluster, CommandId, Op, OpResult, ProcessId, QuorumTally, Slot,
+};
 use crate::engine::sim::{Envelope, FailureDetector, Notation, ProcessField, World};
 use crate::engine::timeline::anchor_in_flight;
 
@@ -56,8 +58,9 @@ pub struct ClusterPicture<'a> {
     pub is_free_play: bool,
     /// Whether the page has a question or a task, whose reader has to see what the messages say.
     pub is_on_exercise_page: bool,
-    /// Whether a box may leave out its minor fields.
-    pub may_omit_minor_fields: bool,
+    /// Whether the picture tries to show everything, such as the clients' operations. For lack of
+    /// room, it may then leave out minor fields and the clients' boxes.
+    pub shows_details: bool,
     /// Every picture that the same page of a lesson shows. The layout makes room for all of them,
     /// so that no box moves from step to step. Empty in the sandbox.
     pub pictures_of_all_page_steps: Vec<Self>,
@@ -70,6 +73,11 @@ pub struct ClusterPicture<'a> {
 }
 
 impl ClusterPicture<'_> {
+    /// Returns `true` while a student works on a task.
+    pub const fn is_in_task(&self) -> bool {
+        self.is_interactive && !self.is_free_play
+    }
+
     /// Returns `true` if several messages share one label.
     pub fn has_shared_label(&self) -> bool {
         self.messages.iter().any(|message| !message.has_own_label())
@@ -162,8 +170,8 @@ pub struct ClientView<'a> {
     pub is_up: bool,
     /// Its latest command, if it has submitted any.
     pub command: Option<(CommandId, &'a Op)>,
-    /// Whether that command has a response.
-    pub is_done: bool,
+    /// The response to that command, once it has arrived.
+    pub response: Option<&'a OpResult>,
     /// How long it has waited for the response, in timed mode.
     pub time_waited: Option<Duration>,
 }

@@ -220,7 +220,7 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         has_selection: input.selection.is_some(),
         is_on_exercise_page: false,
         is_free_play: story.is_free_play,
-        may_omit_minor_fields: view.shows_concept(HideableConcept::SandboxDetails),
+        shows_details: view.shows_concept(HideableConcept::SandboxDetails),
         pictures_of_all_page_steps: Vec::new(),
         is_interactive: story.is_interactive,
         is_broadcast: story.is_broadcast,

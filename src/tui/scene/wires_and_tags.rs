@@ -73,8 +73,9 @@ impl ClusterPicture<'_> {
 
     /// Returns `true` if `message` comes from a box that is marked as crashed.
     pub fn is_sender_down(&self, message: &MessageView<'_>) -> bool {
-        let sender = self.node(message.envelope.from);
-        sender.is_some_and(|node| node.badge == Some(NodeBadge::Crashed))
+        let sender = message.envelope.from;
+        self.node(sender).is_some_and(|node| node.badge == Some(NodeBadge::Crashed))
+            || self.clients.iter().any(|client| client.name.process == sender && !client.is_up)
     }
 }
 

@@ -23,7 +23,8 @@
 //! On a lesson's page, each box and lane also has a *needed* height, which fits its contents at
 //! every step of the page. If the rule above falls short of a needed height, the rows are handed
 //! out again, starting with the needed heights. The labels with which a question or a task opens
-//! come first of all.
+//! come first of all. If the page lists `clients` but not `details`, their boxes come right after
+//! the needed heights.
 //!
 //! The replicas and leaders may leave room beside them for the *grids* of logs and of votes.
 
@@ -59,6 +60,7 @@ const MAX_TOP_LANE_ROWS: u16 = 3;
 const WALL_WIDTH: u16 = 3;
 const GRID_MARGIN: Margin = Margin::new(1, 0);
 const BORDER_ROWS: u16 = 2;
+const CLIENT_BOX_ROWS: u16 = 1 + BORDER_ROWS;
 
 /// The box of a process, and the lane of messages above it.
 #[derive(Clone, Copy, Debug)]
@@ -155,7 +157,7 @@ impl<'a> ClusterLayout<'a> {
         width: u16,
         measure: MeasureNeededRows,
     ) -> Option<(Self, Rect)> {
-        let client_rows = u16::from(!picture.clients.is_empty()) * (1 + BORDER_ROWS);
+        let client_rows = u16::from(!picture.clients.is_empty()) * CLIENT_BOX_ROWS;
         let place = |role_bands: &[RoleBand]| {
             let area =
                 Rect::new(0, 0, width, client_rows + height_without_clients(picture, role_bands));
@@ -221,10 +223,21 @@ impl<'a> ClusterLayout<'a> {
         first: ProcessId,
         second: ProcessId,
     ) -> Option<[Rect; 2]> {
-        let (first, second) = (self.box_and_lane(first)?, self.box_and_lane(second)?);
-        let is_adjacent =
-            first.box_area.bottom() == second.lane.y || second.box_area.bottom() == first.lane.y;
-        is_adjacent.then_some([first.box_area, second.box_area])
+        let boxes = [self.box_area(first)?, self.box_area(second)?];
+        let is_above_lane_of = |upper: Rect, lower| {
+            self.box_and_lane(lower).is_some_and(|lower| upper.bottom() == lower.lane.y)
+        };
+        let is_adjacent = is_above_lane_of(boxes[0], second) || is_above_lane_of(boxes[1], first);
+        is_adjacent.then_some(boxes)
+    }
+
+    /// Returns the box of `process`, or `None` if it is hidden, or a client on a bare line.
+    fn box_area(&self, process: ProcessId) -> Option<Rect> {
+        if let Some(node) = self.box_and_lane(process) {
+            return Some(node.box_area);
+        }
+        let &(_, area) = self.clients.iter().find(|(client, _)| *client == process)?;
+        (area.height == CLIENT_BOX_ROWS).then_some(area)
     }
 
     fn from_role_bands(
@@ -242,7 +255,7 @@ impl<'a> ClusterLayout<'a> {
         let sides = place(grid_width).or_else(|| place(None))?;
         let spare_rows = area.height.checked_sub(height_without_clients(picture, &role_bands))?;
         let lay_out = |role_bands: &mut [RoleBand], spare_rows| {
-            let clients = SpareRows(spare_rows).distribute(role_bands, !picture.clients.is_empty());
+            let clients = SpareRows(spare_rows).distribute(role_bands, picture);
             Self::place(picture, role_bands, clients, sides.clone(), area, grid_width)
         };
         // Try without the needed heights first. Most pages fit anyway, and so have their boxes in
@@ -333,8 +346,8 @@ impl RoleBand {
             .collect();
         let nodes = picture.nodes.iter().filter(|node| has_role(node.name.process));
         let NodeView { name, fields, .. } = nodes.max_by_key(|node| node.fields.len())?;
-        let may_omit_fields = picture.may_omit_minor_fields;
-        let is_optional = |field| may_omit_fields && optional_fields(name.process).contains(&field);
+        let is_optional =
+            |field| picture.shows_details && optional_fields(name.process).contains(&field);
         let required = fields.iter().filter(|field| !is_optional(field.field));
         let has_list = fields.iter().any(|field| field.is_list);
         let (lane, extra_rows) = match role {
@@ -420,22 +433,27 @@ impl SpareRows {
     }
 
     /// Grows the boxes and lanes of `role_bands`, and returns the height given to the clients.
-    fn distribute(&mut self, role_bands: &mut [RoleBand], has_clients: bool) -> u16 {
+    fn distribute(&mut self, role_bands: &mut [RoleBand], picture: &ClusterPicture<'_>) -> u16 {
+        let has_clients = !picture.clients.is_empty();
         for band in role_bands.iter_mut().rev() {
             band.lane_rows += self.take(band.needed.choices.saturating_sub(band.lane_rows));
         }
         let half = |lacking: u16| lacking.div_ceil(2);
         self.grow(role_bands, HeightGoal::Needed, half);
         self.grow(role_bands, HeightGoal::Needed, identity);
+        let mut client_rows = 0;
+        if has_clients && !picture.shows_details {
+            client_rows = self.take(if self.0 >= CLIENT_BOX_ROWS { CLIENT_BOX_ROWS } else { 1 });
+        }
         let (upper, lower) = role_bands.split_at_mut(role_bands.len().saturating_sub(2));
         self.grow(lower, HeightGoal::Comfortable, half);
-        let mut client_rows = self.take(has_clients.into());
+        client_rows += self.take((has_clients && client_rows == 0).into());
         self.grow(upper, HeightGoal::Comfortable, |lacking| lacking / 2);
         self.grow(role_bands, HeightGoal::Comfortable, identity);
 
         let extra_list_rows = self.0 / SPARE_ROWS_PER_EXTRA_LIST_ROW;
         if has_clients && extra_list_rows > 0 {
-            client_rows += self.take(BORDER_ROWS);
+            client_rows += self.take(CLIENT_BOX_ROWS - client_rows);
         }
         for band in role_bands.iter_mut().filter(|band| band.has_list) {
             band.text_rows += self.take(extra_list_rows);

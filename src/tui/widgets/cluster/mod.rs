@@ -53,9 +53,11 @@ use ratatui::widgets::{Padding, Widget};
 pub(super) use table::{TableBorder, draw_tables, tables_height};
 
 use super::ClickAreas;
-use super::text::{first_fitting_text, format_seconds, heading_line, highlight_notation};
-use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, rounded_block};
-use crate::engine::protocol::QuorumTally;
+use super::text::{
+    display_width, first_fitting_text, format_seconds, heading_line, highlight_notation,
+};
+use super::theme::{BOLD, DIM, FAULT, HEALTHY, NEUTRAL_FILL, PLAIN, SUCCESS_FILL, rounded_block};
+use crate::engine::protocol::{OpResult, QuorumTally};
 use crate::engine::sim::{Machine, Notation};
 use crate::engine::wording::truncate;
 use crate::tui::app::ClickTarget;
@@ -90,7 +92,7 @@ fn draw_boxes(layout: &ClusterLayout<'_>, buf: &mut Buffer, clicks: &mut ClickAr
     for client in &layout.picture.clients {
         let place = layout.clients.iter().find(|(process, _)| *process == client.name.process);
         if let Some((_, area)) = place {
-            draw_client(layout.picture.notation, client, *area, buf);
+            draw_client(layout.picture, client, *area, buf);
         }
     }
     draw_partition_walls(layout, buf);
@@ -109,47 +111,65 @@ pub(super) fn fits_as_boxes(picture: &ClusterPicture<'_>, area: Rect) -> bool {
 }
 
 /// Draws a client and its latest command: in a box, or on one line if `area` has only one row.
-fn draw_client(notation: Notation, client: &ClientView<'_>, area: Rect, buf: &mut Buffer) {
-    let mut line = Line::from_iter([
-        Span::styled(" Client ", BOLD),
-        process_name_span(client.name),
-        Span::raw(" "),
-    ]);
+fn draw_client(
+    picture: &ClusterPicture<'_>,
+    client: &ClientView<'_>,
+    area: Rect,
+    buf: &mut Buffer,
+) {
+    let notation = picture.notation;
+    let status = client_status(notation, client);
+    let name = client.command.map(|(command, _)| notation.command(command)).unwrap_or_default();
+    let title = |role| {
+        Line::from_iter([Span::styled(role, BOLD), process_name_span(client.name), Span::raw(" ")])
+    };
+    let mut line = title(" Client ");
     let mut inner = area.inner(Margin::new(1, 0));
+    let fits_after = |line: &Line<'_>, text: &str, width: u16| {
+        line.width() + usize::from(display_width(text)) + status.width() <= width.into()
+    };
+    let mut text = format!("{name}  ");
     if area.height > 1 {
         let title = std::mem::take(&mut line).style(Style::reset());
         let block = rounded_block().padding(Padding::horizontal(1)).title(title);
         inner = block.inner(area);
         block.render(area, buf);
+    } else if !fits_after(&line, &text, inner.width) {
+        line = title(" ");
     }
-    let status = client_status(client);
-    if let Some((command, op)) = client.command {
-        let room = inner.width.saturating_sub((line.width() + status.width()) as u16);
-        let (name, op) = (notation.command(command), notation.op(op));
-        let text = first_fitting_text([format!("{name} {op}"), name], room);
-        line.extend(highlight_notation(&text, PLAIN));
+    if let Some((_, op)) = client.command.filter(|_| picture.shows_details) {
+        let with_op = format!("{name} {}  ", notation.op(op));
+        if fits_after(&line, &with_op, inner.width) {
+            text = with_op;
+        }
     }
-    line.push_span(status);
+    line.extend(highlight_notation(&text, PLAIN));
+    let room = inner.width.saturating_sub(line.width() as u16);
+    line.push_span(Span::styled(truncate(&status.content, room), status.style));
     line.render(inner, buf);
     if !client.is_up {
         fill_as_crashed(area, buf);
     }
 }
 
-/// Returns the text that follows a client's command, including the gap before it.
-fn client_status(client: &ClientView<'_>) -> Span<'static> {
+/// Returns the text that follows a client's command. A buyer's fate is the point of a lesson, so it
+/// stands out more than other responses.
+fn client_status(notation: Notation, client: &ClientView<'_>) -> Span<'static> {
     if !client.is_up {
-        return Span::styled("  crashed", BOLD);
+        return Span::styled("crashed", BOLD);
     }
     if client.command.is_none() {
         return Span::default();
     }
-    let status = match (client.is_done, client.time_waited) {
-        (true, _) => "done".to_owned(),
-        (false, Some(age)) => format_seconds(age),
-        (false, None) => "waiting".to_owned(),
-    };
-    Span::styled(format!("  {status}"), DIM)
+    match (client.response, client.time_waited) {
+        (Some(ticket @ OpResult::Ticket), _) => Span::styled(format!(" ✓ {ticket} "), SUCCESS_FILL),
+        (Some(sold_out @ OpResult::SoldOut), _) => {
+            Span::styled(format!(" {sold_out} "), NEUTRAL_FILL)
+        }
+        (Some(result), _) => Span::styled(format!("got {}", notation.result(result)), DIM),
+        (None, Some(age)) => Span::styled(format_seconds(age), DIM),
+        (None, None) => Span::styled("waiting", DIM),
+    }
 }
 
 fn draw_partition_walls(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
