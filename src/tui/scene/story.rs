@@ -107,6 +107,10 @@ impl<'a> Story<'a> {
             is_displayed(input.view, input.run.world(), next)
                 && (!shows_code_of_last_step || input.is_selecting_message())
         });
+        // The reader didn't see a step of `setup`. What it sent must not stand out if Space delivers
+        // some other message.
+        let may_mark_broadcast =
+            step.is_some() || next.is_none_or(|next| just_sent_messages(input).contains(&next));
         Self {
             step,
             subject: match next {
@@ -117,7 +121,7 @@ impl<'a> Story<'a> {
             next,
             // A lesson may drop a whole broadcast at one key press, with one step per message.
             lost: lost_messages(input, usize::MAX),
-            is_broadcast: is_broadcast(input),
+            is_broadcast: may_mark_broadcast && is_broadcast(input),
             marks_rejections_and_quorums: !frame.hides_marks(),
             marks_outdated_leaders: !frame.hides_marks(),
             // Messages keep their rows during a task, and must not jump when the task is solved.

@@ -42,6 +42,9 @@ pub(super) const WARNING_FILL: Style = bold_on_background(BLACK, WARNING_BACKGRO
 /// The top row of a lesson's page, and the title of a popup.
 pub(super) const TITLE_BAR: Style = PLAIN.fg(WHITE).bg(TITLE_BACKGROUND);
 
+/// The digit that delivers a message in a task. It looks like a key on a keyboard.
+pub(super) const KEYCAP: Style = bold_on_background(BLACK, Color::Indexed(252));
+
 /// A highlighted message that rejects a ballot.
 pub(super) const REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(124));
 /// A fill that belongs to no ballot. It is slate blue, because gray would look like reverse video.

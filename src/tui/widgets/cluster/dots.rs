@@ -22,7 +22,7 @@ use crate::tui::app::ClickTarget;
 use crate::tui::scene::picture::MessageState;
 use crate::tui::widgets::ClickAreas;
 use crate::tui::widgets::text::{clipped_column_areas, message_style};
-use crate::tui::widgets::theme::{DIM, PLAIN};
+use crate::tui::widgets::theme::{DIM, KEYCAP, PLAIN};
 
 /// More dots than this can't be told apart at a glance, so their number is written instead.
 const MAX_DOTS: usize = 6;
@@ -144,7 +144,8 @@ impl<'a> DotRow<'a> {
                 self.push_text(" ");
             }
             if let Some(digit) = digit_of(&group[0]) {
-                self.pieces.push((Span::raw(digit.to_string()), None));
+                let style = if group[0].picture.is_in_task() { KEYCAP } else { PLAIN };
+                self.pieces.push((Span::styled(digit.to_string(), style), None));
                 // The message that the digit delivers keeps its dot, even if the rest become `+7`.
                 self.push_dots(&group[..1], format);
                 self.push_dots(&group[1..], format);

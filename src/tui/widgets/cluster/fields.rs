@@ -11,7 +11,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use ratatui::style::Style;
-use ratatui::text::Line;
+use ratatui::text::{Line, Span};
 
 use crate::engine::narration::VisibleField;
 use crate::engine::sim::ProcessField;
@@ -114,11 +114,10 @@ impl<'a> StyledField<'a> {
             (_, Some((_, true))) => BOLD,
             _ => PLAIN,
         };
+        let is_reversed = style.add_modifier.contains(SELECTED.add_modifier);
         match self.field.field {
             // A new entry keeps its command's color, so that two equal logs look equal.
-            ProcessField::Log | ProcessField::Decisions
-                if style.add_modifier.contains(SELECTED.add_modifier) =>
-            {
+            ProcessField::Log | ProcessField::Decisions if is_reversed => {
                 let mut line = highlight_notation_as_chosen(text, BOLD);
                 for span in &mut line.spans {
                     span.style = reversed_keeping_fill(span.style);
@@ -127,6 +126,16 @@ impl<'a> StyledField<'a> {
             }
             ProcessField::Log | ProcessField::Decisions => {
                 highlight_notation_as_chosen(text, style)
+            }
+            // In `⟨1, Bob → Ann⟩`, only the arrow is reversed, so that the names keep their colors.
+            ProcessField::Proposals if is_reversed => {
+                let Some((old, new)) = text.split_once('→') else {
+                    return highlight_notation(text, style);
+                };
+                let mut line = highlight_notation(old, BOLD);
+                line.push_span(Span::styled("→", style));
+                line.extend(highlight_notation(new, BOLD));
+                line
             }
             _ => highlight_notation(text, style),
         }

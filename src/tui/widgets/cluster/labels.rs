@@ -247,6 +247,13 @@ impl MessageLabel<'_> {
     }
 
     fn styled_line(self, text: String, tag: String) -> Line<'static> {
+        let digit = self.digit_text();
+        let (keycap, text) = match text.strip_prefix(&digit) {
+            Some(rest) if self.picture.is_in_task() && self.digit().is_some() => {
+                (Some(Span::styled(digit, theme::KEYCAP)), rest.to_owned())
+            }
+            _ => (None, text),
+        };
         let style = self.style();
         let is_all_red = self.message.is_rejection() || self.message.is_just_lost();
         let mut line = if is_all_red {
@@ -254,6 +261,7 @@ impl MessageLabel<'_> {
         } else {
             highlight_notation(&text, style)
         };
+        line.spans.splice(0..0, keycap);
         // The tag differs only in weight. In another color, "delivered" would look like a heading
         // for the labels below it.
         let tag_style = if self.is_highlighted() { style.not_bold() } else { style.patch(BOLD) };
