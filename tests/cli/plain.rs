@@ -192,3 +192,9 @@ fn words_like_help_and_undo_work_on_any_screen_but_are_text_in_a_search() {
 fn line_after_a_refused_action_is_a_key_again() {
     assert_in_order(&run_plain(&["sandbox"], "crash A9\ne 1\n"), &["A9", "L1 starts an election"]);
 }
+
+#[test]
+fn buyers_are_printed_with_their_responses() {
+    let output = run_plain(&["lesson", "introduction/6"], "");
+    assert_in_order(&output, &["C0: command Ann, response ticket", "C1: command Bob, waiting"]);
+}

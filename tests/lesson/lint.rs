@@ -13,13 +13,13 @@ use paxoscope::lesson::{
 };
 use paxoscope::tui::app::Session;
 
-use crate::common::screen::{Tui, lesson};
+use crate::common::screen::Tui;
 
 const MAX_WORDS_PER_TEXT: usize = 55;
 /// A page that doesn't draw the cluster has room for more words.
 const MAX_WORDS_WITHOUT_CLUSTER: usize = 140;
-/// These pages are exempt from the limits on words, because a proof must be on one screen.
-const PAGES_WITH_THE_WHOLE_PROOF: [&str; 2] = ["All four steps", "A model proof"];
+/// This page is exempt from the limits on words, because a proof must be on one screen.
+const PAGE_WITH_THE_WHOLE_PROOF: &str = "A model proof";
 const MAX_WORDS_PER_SENTENCE: usize = 28;
 const MAX_REPEATED_PRESSES: usize = 30;
 
@@ -168,21 +168,6 @@ fn main_course_and_pseudocode_tour_have_an_exercise_every_ten_frames() {
 }
 
 #[test]
-fn steps_of_the_safety_proof_are_worded_the_same_everywhere() {
-    let frames = lesson_frames(&lesson("safety")).unwrap();
-    let all_texts =
-        frames.iter().flat_map(student_texts).map(|text| strip_markdown(&text)).join("\n");
-    for step in ["Overlap: ", "Promise: ", "pmax: ", "Induction: "] {
-        let wordings = all_texts
-            .lines()
-            .filter_map(|line| line.split_once(step))
-            .map(|(_, wording)| wording)
-            .collect_vec();
-        assert!(wordings.len() > 1 && wordings.iter().all_equal(), "{wordings:#?}");
-    }
-}
-
-#[test]
 fn no_text_stays_unchanged_for_three_frames() {
     let frames = self_study_frames().collect_vec();
     for (first, _, third) in frames.iter().tuple_windows() {
@@ -245,7 +230,7 @@ fn lint(lesson: &std::sync::Arc<Lesson>) -> Vec<String> {
         let mut report = |problem: String| {
             problems.push(format!("{} ({}): {problem}", lesson.file, frame.page_spec().title));
         };
-        let is_proof = PAGES_WITH_THE_WHOLE_PROOF.contains(&frame.page_spec().title.as_str());
+        let is_proof = frame.page_spec().title.as_str() == PAGE_WITH_THE_WHOLE_PROOF;
         let hides_cluster = frame.view.visible.is_empty();
         let max_words = if hides_cluster { MAX_WORDS_WITHOUT_CLUSTER } else { MAX_WORDS_PER_TEXT };
         for text in student_texts(frame) {

@@ -37,12 +37,11 @@ fn assert_changes_outcome(id: &str, title: &str, option_change: &str, outcome: &
 #[test]
 fn command_reported_in_a_p1b_replaces_the_leaders_own_proposal() {
     for (id, title, outcome) in [
-        ("introduction", "A new leader asks first", "[(1, Bob)]"),
-        ("preemption", "The next leader finds A", "[(1, B)]"),
-        ("preemption", "Conflicting pvalues", "[(1, A)]"),
-        ("preemption", "Two reports against one", "[(1, B)]"),
-        ("preemption", "The code for adopted", "[(1, A)]"),
-        ("safety", "Make L2 propose anything but A", "[(1, C)]"),
+        ("introduction", "Attempt 3: fool a careful leader", "[(1, Bob)]"),
+        ("preemption", "The pmax rule", "[(1, A)]"),
+        ("preemption", "One election, several slots", "[(1, A), (2, D), (3, E)]"),
+        ("preemption", "The code for adopted", "[(1, A), (2, D), (3, E)]"),
+        ("safety", "Step 1: the overlap", "[(1, C)]"),
         ("safety", "Step 4: the induction", "[(1, B)]"),
         ("review", "The next leader", "[(1, D)]"),
         ("review", "Grade a proof", "[(1, B)]"),
@@ -57,13 +56,13 @@ fn command_reported_in_a_p1b_replaces_the_leaders_own_proposal() {
 fn higher_ballot_wins_if_two_p1bs_report_different_commands() {
     for option in ["bugs +pmax_lowest", "bugs +pmax_first"] {
         assert_changes_outcome("slides", "Acceptors: invariants", option, "[(0, B)]");
-        assert_changes_outcome("preemption", "Conflicting pvalues", option, "[(1, A)]");
+        assert_changes_outcome("preemption", "The pmax rule", option, "[(1, A)]");
     }
 }
 
 #[test]
 fn pmax_applies_to_each_slot_separately() {
-    let (title, outcome) = ("One election, several slots", "[(1, D), (2, C), (3, E)]");
+    let (title, outcome) = ("One election, several slots", "[(1, B), (2, D), (3, E)]");
     assert_changes_outcome("preemption", title, "bugs +newest_log", outcome);
 }
 
@@ -92,12 +91,9 @@ fn one_acceptor_is_not_a_majority() {
     for option in ["bugs +scout_quorum1", "bugs +count_duplicates"] {
         assert_changes_outcome("leader-election", "A second p1b", option, "true");
     }
-    assert_changes_outcome(
-        "introduction",
-        "A new leader asks first",
-        "bugs +scout_quorum1",
-        "[(1, Bob)]",
-    );
+    let errors =
+        errors_after_change("introduction", "Attempt 2: keep Ann a secret", "bugs -scout_quorum1");
+    assert!(errors.contains("is not met"), "{errors}");
     let title = "Leader: Handling Proposals – the first vote";
     assert_changes_outcome("slides", title, "bugs +commander_quorum1", "[]");
 }
@@ -149,7 +145,8 @@ fn duel_goes_on_only_if_a_preempted_leader_retries_at_once() {
 fn page_ends_differently_without_its_rule() {
     #[rustfmt::skip]
     let pages = [
-        ("safety", "Step 3: pmax", "bugs +pmax_lowest", "[(1, B)]"),
+        ("safety", "And how high?", "bugs +adopt_lower", "1.0"),
+        ("safety", "Step 3: how low can pmax go?", "bugs +pmax_lowest", "[(1, B)]"),
         ("safety", "The base case", "bugs +overwrite_proposal", "[(1, B)]"),
         ("proposals", "A second proposal for the slot", "bugs +overwrite_proposal", "[(1, B)]"),
         ("proposals", "The commander's code", "bugs +rejection_is_vote", "true"),
@@ -188,11 +185,11 @@ fn run_at_start_of_page(id: &str, title: &str) -> RunTree {
 
 #[test]
 fn ignoring_a_command_in_a_p1b_is_unsafe_even_if_it_is_not_chosen_yet() {
-    let mut run = run_at_start_of_page("preemption", "Conflicting pvalues");
+    let mut run = run_at_start_of_page("preemption", "What L0 can know");
     assert_eq!(run.history().chosen_commands_in_slot(Slot(1)).count(), 0);
     run.apply_line("option bugs +prefer_own_proposal; deliver A0>L0 p1b; deliver A2>L0 p1b")
         .unwrap();
-    run.apply_line("phase2 L0 A0 A2; resend L1; deliver L1>A1 p2a").unwrap();
+    run.apply_line("phase2 L0 A0 A2; deliver L1>A1 p2a").unwrap();
     assert_eq!(run.history().chosen_commands_in_slot(Slot(1)).count(), 2);
 }
 

@@ -322,12 +322,12 @@ test("the mouse picks a row of a popup", async () => {
 })
 
 test("a reload resumes a half-played task", async () => {
-  const page = await open("#introduction/7")
-  await press(page, "2")
+  const page = await open("#preemption/4")
+  await press(page, "1")
   await waitForText(page, "2 deliveries left")
   await page.reload()
   await waitForText(page, "2 deliveries left")
-  await press(page, "2", "PageDown")
+  await press(page, "3", "PageDown")
   await waitForText(page, "SOLVED")
 })
 
@@ -463,9 +463,9 @@ async function assertReadable(paragraph) {
 }
 
 test("phone: a task scrolls to the latest step, hint or mistake", async () => {
-  const page = await open("#introduction/7", PHONE)
+  const page = await open("#safety/5", PHONE)
   for (const [label, expectedText] of [
-    ["L1 → A1", "A1 adopts"], ["hint", "Hint:"], ["A1 → L1", "has a quorum"], ["L1 → A2: p1a", "MISTAKE"],
+    ["L2 → A0", "A0 adopts"], ["hint", "Hint:"], ["L2 → A1", "A1 adopts"], ["A0 → L2", "MISTAKE"],
   ]) {
     await tap(page, label)
     await waitForAnimationEnd(page)
@@ -591,13 +591,13 @@ test("phone: the prompt for a command shows its suggestion", async () => {
 })
 
 test("phone: a message's button stays in its place while others come and go", async () => {
-  const page = await open("#introduction/7", PHONE)
-  const second = page.locator("#messages button", { hasText: /^2/ })
-  const place = await second.boundingBox()
-  for (const label of ["p1b", "p2a"]) {
-    await tapInSight(second)
+  const page = await open("#preemption/2", PHONE)
+  const third = page.locator("#messages button", { hasText: /^3/ })
+  const place = await third.boundingBox()
+  for (const label of ["p1b", "L1 → A2: p2a"]) {
+    await tapInSight(third)
     await waitForText(page, label, "#messages")
-    assert.deepEqual(await second.boundingBox(), place)
+    assert.deepEqual(await third.boundingBox(), place)
   }
 })
 

@@ -659,8 +659,8 @@ fn open_panel_does_not_cover_the_next_lesson() {
 
 #[test]
 fn promise_on_a_phone_names_the_command_that_it_reports() {
-    let mut phone = Browser::default().open("#introduction/6").on_phone();
-    for keys in ["space space space", "space"] {
+    let mut phone = Browser::default().open("#introduction/7").on_phone();
+    for keys in ["space space", "space"] {
         phone.press(keys);
         phone.wait(2);
         assert!(phone.grid().contains("…Ann)"), "{}", phone.grid());
@@ -669,7 +669,12 @@ fn promise_on_a_phone_names_the_command_that_it_reports() {
 
 #[test]
 fn table_of_processes_names_only_the_columns_that_it_draws() {
-    let grid = Browser::default().open("#safety/11").on_phone().grid();
+    let text = r#"Lesson(format: 1, id: "five", title: "Five", cluster: (acceptors: 5), pages: [
+        Page(title: "T", say: "S", shows: ["R0.proposals", "L1.proposals", "acceptors.accepted"]),
+    ])"#;
+    let mut tab = Browser::default().open("");
+    tab.send(Event::OpenFile { name: "five.ron".to_owned(), text: text.to_owned() });
+    let grid = tab.on_phone().grid();
     for heading in ["Replicas: proposals ─", "Leaders: proposals ─", "Acceptors: accepted ─"]
     {
         assert!(grid.contains(heading), "{grid}");
@@ -702,7 +707,7 @@ fn home_screen_does_not_offer_to_quit() {
 
 #[test]
 fn task_scrolls_to_its_narration_only_after_a_move_with_no_panel_open() {
-    let mut tab = Browser::default().open("introduction/7");
+    let mut tab = Browser::default().open("safety/7");
     tab.send(Event::Resize(PHONE));
     for (keys, scrolls) in [("2", true), ("q 1", false), ("tab 2", false)] {
         tab.press(keys);

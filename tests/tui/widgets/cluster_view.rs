@@ -12,6 +12,7 @@ use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{Action, Envelope, OptionChange, SetChange, Setup, Step, World};
 use paxoscope::engine::timeline::RunTree;
 use paxoscope::tui::widgets;
+use ratatui::buffer::Cell;
 use ratatui::layout::{Margin, Rect};
 
 use crate::common::random_run::Schedule;
@@ -391,4 +392,70 @@ fn box_is_below_the_heading_of_its_server_even_if_its_peers_are_hidden() {
         let [leader, acceptor] = pair.map(|name| screen.node_area(name.parse().unwrap()));
         assert_eq!((leader.x, leader.width), (acceptor.x, acceptor.width), "{screen}");
     }
+}
+
+fn introduction_at(title: &str) -> Tui {
+    let mut tui = Tui::lesson(&lesson("introduction"));
+    tui.enter("j", title);
+    tui
+}
+
+#[test]
+fn endings_of_the_introduction_show_each_buyers_fate_in_the_same_place() {
+    for (title, keys, bobs_fate) in [
+        ("If each replica", "", "✓ ticket"),
+        ("Sold twice again", "", "✓ ticket"),
+        ("One seat, one ticket", "space", "sold out"),
+    ] {
+        let text = introduction_at(title).press(keys).text();
+        let row = text.lines().nth(3).unwrap();
+        assert!(row.contains("│ Ann   ✓ ticket"), "{text}");
+        assert!(row.contains(&format!("│ Bob   {bobs_fate}")), "{text}");
+    }
+}
+
+#[test]
+fn leader_that_is_elected_by_one_reply_is_not_said_to_have_a_majority() {
+    introduction_at("keep Ann a secret").press("3").shows("wins with just one promise");
+}
+
+#[test]
+fn wire_leaves_a_client_unless_it_has_crashed() {
+    for (crash, has_wire) in [("wait", true), ("crash C0", false)] {
+        let tui = Tui::pages(&format!(
+            r#"Page(title: "T", say: "S", shows: ["clients", "R0.log"],
+                kind: Demo(actions: ["buy seat Ann; drop C0>R1; {crash}"]))"#
+        ));
+        assert_eq!(tui.text().contains('▼'), has_wire, "{}", tui.text());
+    }
+}
+
+#[test]
+fn page_points_out_the_message_that_space_delivers_and_not_the_last_of_its_setup() {
+    let mut tui = Tui::pages(
+        r#"Page(title: "T", say: "S", shows: ["replicas.log"], setup: ["put k a; put k b"],
+            kind: Walkthrough(actions: ["deliver C0>R0 request(A)"]))"#,
+    );
+    tui.shows("▼ C0→R0 request(A)").shows("▾ C0→R0 request(B)");
+}
+
+#[test]
+fn narrow_line_of_a_client_keeps_its_response_which_survives_saving() {
+    let mut tui = Tui::sandbox(Cluster { clients: 4, ..cluster(3, 2, 2) });
+    tui.apply("submit C0 buy s Ann; submit C1 buy s Bob; elect L0; deliver all");
+    tui.reopen().resize(120, 36).shows("✓ ticket").shows("  sold out");
+}
+
+#[test]
+fn digits_of_a_task_look_like_keys_and_a_replaced_proposal_keeps_its_colors() {
+    let cell_at = |tui: &Tui, text: &str| {
+        let (buffer, _) = tui.draw();
+        let mut runs = buffer.content.windows(text.chars().count());
+        let found = runs.find(|cells| cells.iter().map(Cell::symbol).collect::<String>() == text);
+        found.unwrap()[0].clone()
+    };
+    let mut tui = introduction_at("fool a careful leader");
+    assert_ne!(cell_at(&tui, "1 p1b").bg, cell_at(&tui, " p1b").bg);
+    let bobs_color = cell_at(&tui, "Bob⟩").fg;
+    assert_eq!(cell_at(tui.press("3 2"), "Bob → Ann").fg, bobs_color);
 }

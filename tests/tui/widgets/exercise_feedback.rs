@@ -45,8 +45,8 @@ fn answer_that_is_only_revealed_is_not_called_right() {
 
 #[test]
 fn task_whose_goal_is_out_of_reach_is_done_and_not_solved() {
-    let mut tui = Tui::lesson(&lesson("safety"));
-    tui.enter("j", "Make L2 propose anything but A");
+    let mut tui = Tui::lesson(&lesson("introduction"));
+    tui.enter("j", "fool a careful leader");
     tui.press_until("page-down", 20, |tui| !tui.is_in_task());
     tui.shows("✓ DONE").does_not_show("SOLVED");
     let lines = plain_text::body_lines(&tui.app);
@@ -157,7 +157,7 @@ fn long_explanation_does_not_hide_the_choices_of_an_open_question() {
 #[test]
 fn leader_that_applies_pmax_lists_the_vote_of_the_shared_acceptor() {
     let mut tui = Tui::lesson(&lesson("safety"));
-    tui.enter("j", "Step 3: pmax").press("3");
+    tui.enter("j", "Step 3: how low").press("3");
     tui.shows("⟨0.2,1,A⟩ beats ⟨0.1,1,A⟩, ⟨0.0,1,B⟩");
 }
 

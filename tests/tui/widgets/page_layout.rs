@@ -59,8 +59,8 @@ fn no_box_moves_when_a_question_is_answered_or_a_task_is_solved() {
 
 #[test]
 fn mistake_in_a_task_keeps_the_boxes_and_the_goal() {
-    let mut tui = page("safety", "Make L2 propose B");
-    tui.press("1").shows("✗ MISTAKE").shows("A1 voted first").shows("Overlap alone");
+    let mut tui = page("safety", "Elect L2 without a word about A");
+    tui.press("1").shows("✗ MISTAKE").shows("A1 voted first").shows("But ballots can");
     assert!(boxes(&tui).iter().all(|(_, area)| area.height > 1), "{}", tui.text());
 }
 
@@ -143,7 +143,7 @@ fn drop_prompt_suggests_the_highlighted_message() {
 #[test]
 fn room_for_an_explanation_never_turns_the_boxes_into_tables() {
     let mut tui = page("safety", "Step 2: the promise");
-    tui.resize(80, 22).shows("╭ A0 ");
+    tui.resize(80, 22).shows("╭ Acceptor A0 ");
 }
 
 #[test]
