@@ -75,11 +75,13 @@ impl Recording<'_> {
     /// Returns the nodes of the run's tree at which the pages end, in order.
     fn page_end_nodes(&self) -> Vec<NodeId> {
         let mut nodes: Vec<_> = self.run.captioned_nodes().collect();
+        // The captions' pages have passed these steps, so another page for one would run backward.
+        let passed: BTreeSet<_> = self.run.nodes_up_to_captions().collect();
         let mut at_end = self.run.with_only_replayed_steps_ahead();
         at_end.jump_to_end();
         let mut milestones: Vec<_> = at_end
             .past_steps_newest_first()
-            .take_while(|(node, _)| !nodes.contains(node))
+            .take_while(|(node, _)| !passed.contains(node))
             .filter_map(|(node, step)| Some((node, Milestone::of(step)?)))
             .collect();
         milestones.reverse();
@@ -90,8 +92,9 @@ impl Recording<'_> {
             milestones.truncate(MAX_MILESTONES);
         }
         nodes.extend(milestones.into_iter().map(|(node, _)| node));
-        if !nodes.contains(&at_end.current_node_id()) {
-            nodes.push(at_end.current_node_id());
+        let end = at_end.current_node_id();
+        if !nodes.contains(&end) && !passed.contains(&end) {
+            nodes.push(end);
         }
         nodes
     }

@@ -276,10 +276,9 @@ impl Tab {
                     self.app.on_run_deleted(&name);
                 }
                 Effect::WriteFile { path: name, contents: text, .. } => {
-                    let effects = self.app.set_run_title_from_path(&name);
-                    self.perform(effects);
                     let notice = format!("Downloaded {name}. \"Open a file\" opens it again.");
-                    self.app.notify(notice);
+                    let effects = self.app.on_run_written(&name, &notice);
+                    self.perform(effects);
                     self.response.download = Some(Download { name, text });
                 }
                 Effect::RequestQuit => {

@@ -161,11 +161,9 @@ fn save_run_as(app: &mut App, name: &str, text: String, may_replace: bool) -> Ve
     let (sender, reply) = mpsc::channel();
     let write = move || sender.send(write_run_file(&path, &text, may_replace));
     let thread = thread::Builder::new().spawn(write);
-    let mut effects = Vec::new();
     let notice = match thread.and_then(|_| file_io::wait_for_disk(&reply, DISK_TIMEOUT)) {
         Ok(RunFileOutcome::Written) => {
-            effects = app.set_run_title_from_path(name);
-            format!("Saved this run to {shown_path}.")
+            return app.on_run_written(name, &format!("Saved this run to {shown_path}."));
         }
         Ok(RunFileOutcome::NeedsConfirmation) => {
             app.ask_to_replace_file(name);
@@ -178,7 +176,7 @@ fn save_run_as(app: &mut App, name: &str, text: String, may_replace: bool) -> Ve
         Err(error) => describe_failure(&format!("save to {shown_path}"), &error),
     };
     app.notify(notice);
-    effects
+    Vec::new()
 }
 
 /// What became of an attempt to write a run to a file that the user has named.
@@ -220,7 +218,7 @@ fn reason_not_to_replace(path: &Path) -> Option<&'static str> {
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct SandboxArgs {
-    /// Scenario or saved run to open; the file itself is never modified
+    /// Scenario or saved run to open; it changes only if you save over it
     #[arg(conflicts_with = "ClusterArgs")]
     file: Option<PathBuf>,
     #[command(flatten)]

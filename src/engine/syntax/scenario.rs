@@ -107,6 +107,9 @@ pub struct Autosave {
 pub struct SavedExperiment {
     /// The step at which the experiment began.
     pub start: u32,
+    /// Whether the program has prepared the run's steps, as in a counterexample.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_prepared: bool,
     /// The names of the visible items, as in a lesson's `shows`.
     pub shows: Vec<String>,
     /// The names of the hidden kinds of message, as in a lesson's `hides`.

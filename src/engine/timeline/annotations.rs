@@ -115,6 +115,16 @@ impl RunTree {
         }
     }
 
+    /// Returns `true` if a change has been undone anywhere ahead, so that a replay leaves it out.
+    pub const fn has_undone_change(&self) -> bool {
+        self.undone_change.is_some()
+    }
+
+    /// Returns the nodes that have a caption, and all their ancestors.
+    pub fn nodes_up_to_captions(&self) -> impl Iterator<Item = NodeId> {
+        self.captions.keys().flat_map(|&node| self.nodes.ancestors(node))
+    }
+
     /// Returns the nodes that have a caption, on all branches. They are in the order in which the
     /// captions were added, except that an ancestor is moved ahead of its descendants.
     pub fn captioned_nodes(&self) -> impl Iterator<Item = NodeId> {

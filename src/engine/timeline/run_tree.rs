@@ -155,6 +155,11 @@ impl RunTree {
         self.nodes.revision() + self.edit_count
     }
 
+    /// Like [`Self::revision`], but moving through the recorded steps doesn't count.
+    pub fn content_revision(&self) -> u64 {
+        self.step_count_in_all_branches() as u64 + self.edit_count
+    }
+
     /// Returns the number of steps in all branches.
     pub fn step_count_in_all_branches(&self) -> usize {
         self.nodes.node_count() - 1

@@ -56,8 +56,7 @@ impl SavedRun {
             saved_at: autosave.map(|saved| saved.time),
             action_count: scenario.action_count().max(autosave.map_or(0, |saved| saved.steps)),
             is_experiment: experiment.is_some(),
-            is_prepared: experiment
-                .is_some_and(|saved| saved.origin.is_none() || saved.verdict.is_some()),
+            is_prepared: experiment.is_some_and(|saved| saved.is_prepared),
             captions: scenario.captions.iter().map(|caption| caption.text.clone()).collect(),
         }
     }

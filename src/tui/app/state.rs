@@ -455,6 +455,7 @@ impl App {
             let mut sandbox = Session::default_sandbox();
             let follow_up = sandbox.change_free_play(autoplay::toggle_timed_mode)?;
             app.close_all_and_open(sandbox);
+            app.panel.open_tab(PanelTab::Costs);
             Ok(follow_up)
         })
     }
@@ -500,9 +501,12 @@ impl App {
     fn close_all_and_open(&mut self, session: Session) -> FollowUp {
         let notice = session.steps_set_aside_notice();
         self.close_sessions(Workspace::close_all);
+        if session.opens_with_plot() {
+            self.panel.open_tab(PanelTab::Costs);
+        }
         self.workspace.push(session);
         if self.is_timed() {
-            self.panel.open_tab(PanelTab::Costs);
+            self.panel.select_tab(PanelTab::Costs);
         }
         notice.into()
     }
@@ -567,19 +571,11 @@ impl App {
         }
     }
 
-    /// Sets the run's title to the file name in `path`, after [`Effect::WriteFile`] has succeeded.
-    /// A lesson's page keeps its title, and stays on screen.
+    /// Titles the run after its file `path` and shows `notice`, after [`Effect::WriteFile`] has
+    /// succeeded. A lesson's page keeps its title, and stays on screen.
     #[must_use]
-    pub fn set_run_title_from_path(&mut self, path: &str) -> Vec<Effect> {
-        self.handle_input(|app| {
-            if app.workspace.session()?.guide().is_some() {
-                return Ok(FollowUp::Nothing);
-            }
-            app.workspace.change_run_or_fork(|play| {
-                play.set_written(path, save_as::title_for_file(path));
-                Ok(FollowUp::Nothing)
-            })
-        })
+    pub fn on_run_written(&mut self, path: &str, notice: &str) -> Vec<Effect> {
+        self.handle_input(|app| save_as::finish_write(&mut app.workspace, path, notice))
     }
 
     /// Returns to the list of saved runs after [`Effect::DeleteSavedRun`] has succeeded.

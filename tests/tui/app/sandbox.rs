@@ -82,10 +82,10 @@ fn new_branch_keeps_the_old_one() {
 }
 
 #[test]
-fn reset_starts_a_new_run_with_the_same_title_and_speed_and_keeps_the_old_one() {
+fn reset_starts_a_new_run_with_the_same_speed_and_keeps_the_old_one() {
     let mut tui = sandbox_after("crash A0; crash A1");
     tui.enter("S", "demo").press("+ z").shows("The earlier one is in Saved runs.");
-    assert_eq!(tui.press("space g").shows("2× demo").run_tree().step_count_in_all_branches(), 1);
+    assert_eq!(tui.press("space g").shows("2× Sandbox").run_tree().step_count_in_all_branches(), 1);
     assert!(!tui.press("g j").pick("A1 crashes").is_up("A0"));
 }
 
@@ -514,7 +514,8 @@ fn home_screen_resumes_the_last_run_or_starts_a_new_one() {
 #[test]
 fn run_that_was_rewound_is_resumed_and_listed_with_its_steps() {
     let mut tui = sandbox();
-    tui.repeat("space", 6).press("q z");
+    tui.repeat("space", 6).press("z q").shows("resume at step 0").press("space");
+    assert_eq!(tui.run_tree().step_count_in_all_branches(), 0);
     tui.press("c A 0 space home q").shows("resume at step 0");
     tui.press("space j").pick("A0 crashes");
     assert!(!tui.is_up("A0"));

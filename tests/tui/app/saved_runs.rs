@@ -5,7 +5,8 @@
 
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::engine::syntax::Scenario;
-use paxoscope::tui::app::{ContentLibrary, Effect, Overlay, SaveData};
+use paxoscope::lesson::Recording;
+use paxoscope::tui::app::{ContentLibrary, Effect, Overlay, PanelSize, SaveData, Session};
 
 use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{DrawnScreen, QUESTION_PAGE, sample_page};
@@ -130,7 +131,8 @@ fn reopened_experiment_does_not_rewind_to_before_its_page() {
 #[test]
 fn every_kind_of_change_is_saved() {
     let mut tui = Tui::sandbox(Cluster::default());
-    let changes = "space, c A 0, left, right, C x enter, C backspace enter, S x enter, t, t, home";
+    let changes =
+        "space, c A 0, left, right, C x enter, C backspace enter, S x enter, t, t, home, z";
     for keys in changes.split(',') {
         let mut saved = Scenario::parse("saved", &tui.press(keys).saved()).unwrap();
         saved.autosave = None;
@@ -182,8 +184,8 @@ fn prompt_for_a_name_offers_the_name_of_the_run_and_needs_one() {
     tui.press("space S enter").shows("Type a name first").press("esc");
     tui.enter("S", "week/one").press("S enter").enter("S", "two");
     assert_eq!(written(&tui), ["week/one.ron", "week/one.ron", "two.ron"]);
-    // The next demonstration has the same title, but is not meant for the same file.
-    tui.press("z S enter").shows("Type a name first");
+    // The next demonstration is not meant for the same file.
+    tui.press("z").shows(" Sandbox ").press("S enter").shows("Type a name first");
 }
 
 #[test]
@@ -201,4 +203,56 @@ fn run_in_another_format_fails_to_open_with_a_reason() {
     let effects = tui.app.open_saved_run("other", "Scenario(format: 9)", true);
     assert_eq!((effects, tui.session_count()), (Vec::new(), 0));
     assert!(tui.app.notice().unwrap().contains("reads only `format: 1`"));
+}
+
+/// Presses `keys` in a sandbox, saves the run as `one.ron`, and opens that file.
+fn demonstration(keys: &str) -> Tui {
+    let mut author = Tui::sandbox(Cluster::default());
+    author.press(keys).enter("S", "one");
+    let text = author.app.session().unwrap().to_scenario().to_ron();
+    Tui::of(Session::from_scenario_text("week/one.ron", &text).unwrap().0)
+}
+
+#[test]
+fn demonstration_says_where_it_ends_and_is_saved_only_once_it_changes() {
+    for change in ["page-down", "C x enter", "t", "page-up c A 0"] {
+        let mut tui = demonstration("> c A 1 space space home");
+        for _ in 0..tui.run_tree().steps_ahead() {
+            tui.does_not_show("last recorded step").press("page-down");
+        }
+        assert_eq!(tui.shows("last recorded step").save_count(), 0);
+        assert_eq!(tui.press(change).save_count(), 1, "{change}");
+    }
+}
+
+#[test]
+fn timed_demonstration_opens_on_its_boxes_and_a_timetable_on_its_plot() {
+    demonstration("t > > > home").shows("Acceptor A0");
+    let timetable = r#"Scenario(format: 1, timetable: ["at 1s"])"#;
+    let tui = Tui::of(Session::from_scenario_text("plot.ron", timetable).unwrap().0);
+    assert_eq!(tui.app.panel_state().size(), PanelSize::Open);
+}
+
+#[test]
+fn demonstration_is_saved_to_its_own_file_by_default() {
+    let mut tui = demonstration(">");
+    let is_own_file = |effect: &Effect| matches!(effect, Effect::WriteFile { path, may_replace: false, .. } if path == "week/one.ron");
+    assert!(tui.press("S enter").effects.iter().any(is_own_file));
+}
+
+#[test]
+fn undone_change_is_mentioned_on_saving_and_does_not_make_a_lesson_run_backward() {
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("> c A 1 space space C x enter left left left home").enter("S", "one");
+    assert!(tui.app.notice().unwrap().contains("leaves out the change"));
+    let source = Recording { id: "one", title: "One", run: tui.run_tree() }.to_lesson_source();
+    assert!(source.contains("crash A1") && !source.contains("NewRun"), "{source}");
+    assert_eq!(tui.press("end home S enter").app.notice(), Some("Saved."));
+}
+
+#[test]
+fn speed_stays_when_another_run_takes_the_screen() {
+    for keys in ["o right enter", "z", "! enter B"] {
+        Tui::sandbox(Cluster::default()).press("t space + +").press(keys).press("+").shows("8×");
+    }
 }

@@ -59,10 +59,11 @@ pub(crate) fn new_run(workspace: &mut Workspace) -> UpdateResult {
         "Started a new run with the same settings. The earlier one is in Saved runs.",
         &play,
     );
-    let new_session = session.successor(play);
     // A run that was opened from a file isn't among the saved runs until it changes.
     workspace.mark_unsaved();
-    workspace.replace(new_session);
+    workspace.replace(play.into());
+    // The home screen resumes the newest saved run, which would otherwise be the earlier one.
+    workspace.mark_unsaved();
     Ok(FollowUp::Notice(notice))
 }
 

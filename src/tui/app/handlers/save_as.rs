@@ -13,6 +13,25 @@ pub(crate) fn request_write(workspace: &Workspace, name: &str, may_replace: bool
     Ok(FollowUp::Effect(Effect::WriteFile { path, contents: scenario.to_ron(), may_replace }))
 }
 
-pub(crate) fn title_for_file(path: &str) -> String {
+/// Records that the run is in the file `path`. Adds a warning to `notice` if a replay of that file
+/// leaves out a change.
+pub(crate) fn finish_write(workspace: &mut Workspace, path: &str, notice: &str) -> UpdateResult {
+    let session = workspace.session_mut()?;
+    if session.free_play().is_some() {
+        session.change_free_play(|play| {
+            play.set_written(path, title_for_file(path));
+            Ok(())
+        })?;
+    }
+    if !session.run().has_undone_change() {
+        return Ok(FollowUp::notice(notice));
+    }
+    Ok(FollowUp::Notice(format!(
+        "{notice} A replay leaves out the change that you undid. To include it, press \
+         <kbd>End</kbd> and <kbd>Home</kbd>, and save again."
+    )))
+}
+
+fn title_for_file(path: &str) -> String {
     Path::new(path).file_stem().unwrap_or_default().to_string_lossy().into_owned()
 }

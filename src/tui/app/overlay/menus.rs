@@ -70,8 +70,8 @@ pub(crate) fn overlay_for(
 pub(crate) fn file_name_prompt(path: &str, workspace: &Workspace) -> Result<Overlay, InputError> {
     let to_name = |path: &str| path.strip_suffix(".ron").unwrap_or(path).to_owned();
     let text = to_name(path);
-    let written_path = workspace.session()?.free_play().and_then(FreePlay::written_path);
-    let current_name = written_path.map(to_name);
+    let own_path = workspace.session()?.free_play().and_then(FreePlay::path);
+    let current_name = own_path.map(to_name);
     command_line(LinePurpose::Save { text, current_name }, workspace, &[])
 }
 

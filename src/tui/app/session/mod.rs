@@ -43,6 +43,8 @@ pub struct Session {
     speed: AutoplaySpeed,
     /// The file that the session is saved to, or `None` if it isn't saved.
     file: Option<SaveFileKey>,
+    /// Whether the Costs panel opens with the session, as it does for a timetable.
+    opens_with_plot: bool,
 }
 
 /// What holds a session's run and decides its next step.
@@ -72,6 +74,8 @@ pub(super) enum Revision {
     /// The [revision](RunTree::revision) of a run, and its title. Everything else that free play
     /// saves changes only together with the run.
     Run(u64, String),
+    /// A run that is still as in the user's file. Showing it is no work to save.
+    SameAsFile,
     /// Progress is small enough to be compared as a whole.
     Lesson(LessonProgress),
 }
@@ -120,7 +124,18 @@ impl Session {
     ) -> Result<(Self, Option<FileError>), FileError> {
         let scenario = Scenario::parse(file, text)?;
         let (title, run, error) = load_scenario(&scenario, file, text)?;
-        Ok((Self::from_run(title, run), error))
+        let mut play = FreePlay::sandbox(title, run);
+        // Saving can't write to standard input. Nor should it suggest the file of a run that was
+        // cut short, which has the other actions.
+        if error.is_none() && file.strip_suffix(".ron").is_some() {
+            play.set_opened_from(file);
+        }
+        Ok((Self::loaded_from(&scenario, play), error))
+    }
+
+    /// Returns a session on `play`, whose run is that of `scenario`.
+    pub(super) fn loaded_from(scenario: &Scenario, play: FreePlay) -> Self {
+        Self { opens_with_plot: !scenario.timetable.is_empty(), ..Self::from(play) }
     }
 
     /// Opens `lesson` at its start. The session knows nothing of the user's progress, and is
@@ -184,14 +199,13 @@ impl Session {
     pub(super) fn fork(&self) -> Option<Self> {
         let guide = self.guide()?;
         let mut fork = Self::from(experiment::from_lesson_frame(guide.frame(), guide.run()));
-        fork.speed = self.speed;
         fork.selector.set_choosing_by_hand(self.selector.is_choosing_by_hand());
         Some(fork)
     }
 
-    /// Returns a session on `play` that autoplays at the speed of this one.
-    pub(super) fn successor(&self, play: FreePlay) -> Self {
-        Self { speed: self.speed, ..Self::from(play) }
+    /// Returns this session with the autoplay speed of `previous`, if there is one.
+    pub(super) fn with_speed_of(self, previous: Option<&Self>) -> Self {
+        Self { speed: previous.map_or(self.speed, Self::speed), ..self }
     }
 
     fn new(mode: Mode) -> Self {
@@ -200,6 +214,7 @@ impl Session {
             selector: MessageSelector::default(),
             speed: AutoplaySpeed::default(),
             file: None,
+            opens_with_plot: false,
         }
     }
 }
@@ -236,6 +251,10 @@ impl Session {
 
     pub(super) const fn file(&self) -> Option<&SaveFileKey> {
         self.file.as_ref()
+    }
+
+    pub(super) const fn opens_with_plot(&self) -> bool {
+        self.opens_with_plot
     }
 
     pub(super) const fn speed(&self) -> AutoplaySpeed {
@@ -334,6 +353,7 @@ impl Session {
 
     pub(super) fn revision(&self) -> Revision {
         match &self.mode {
+            Mode::FreePlay(play) if play.is_same_as_its_file() => Revision::SameAsFile,
             Mode::FreePlay(play) => Revision::Run(play.run().revision(), play.title().to_owned()),
             Mode::Guided(guide) => Revision::Lesson(guide.progress()),
         }

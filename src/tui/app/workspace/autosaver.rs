@@ -35,7 +35,8 @@ impl Autosaver {
     pub(crate) fn new_run_file(&mut self) -> SaveFileKey {
         self.run_file_count += 1;
         let (window, number) = (&self.window_id, self.run_file_count);
-        SaveFileKey::Run(format!("{window}-{number}"))
+        // A new run and the one before it are saved within one second, so their names must sort.
+        SaveFileKey::Run(format!("{window}-{number:04}"))
     }
 
     pub(crate) fn mark_saved(&mut self, session: &Session) {

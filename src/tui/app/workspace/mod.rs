@@ -90,7 +90,11 @@ impl Workspace {
 
     /// Opens `session` on top. A run isn't saved until it changes. A lesson is saved at once, so
     /// that "Continue" on the home screen leads to it.
-    pub(super) fn push(&mut self, mut session: Session) {
+    pub(super) fn push(&mut self, session: Session) {
+        self.push_at_own_speed(session.with_speed_of(self.sessions.last()));
+    }
+
+    fn push_at_own_speed(&mut self, mut session: Session) {
         self.save_if_changed();
         if session.guide().is_some() {
             self.autosaver.mark_unsaved();
@@ -110,8 +114,9 @@ impl Workspace {
     }
 
     pub(super) fn replace(&mut self, session: Session) {
+        let session = session.with_speed_of(self.sessions.last());
         self.pop();
-        self.push(session);
+        self.push_at_own_speed(session);
     }
 
     /// Replaces the run on screen with its `replay` in another cluster. Both can be reopened later.
@@ -207,10 +212,13 @@ impl Workspace {
         let parsed = Scenario::parse(file_stem, text);
         let scenario = parsed.inspect_err(|_| self.library.mark_unreadable(file_stem))?;
         let (title, run, error) = load_scenario(&scenario, file_stem, text)?;
-        let mut session = Session::from(match &scenario.autosave {
-            Some(saved) => resume::restore(title, run, saved, &self.library),
-            None => FreePlay::sandbox(title, run),
-        });
+        let mut session = Session::loaded_from(
+            &scenario,
+            match &scenario.autosave {
+                Some(saved) => resume::restore(title, run, saved, &self.library),
+                None => FreePlay::sandbox(title, run),
+            },
+        );
         if has_exclusive_access && error.is_none() {
             session.set_file(SaveFileKey::Run(file_stem.to_owned()));
         }

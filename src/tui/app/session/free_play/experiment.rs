@@ -16,7 +16,6 @@ use crate::tui::scene::{MainContent, main_content};
 /// Creates an experiment from a copy of `run`, which a lesson is showing at `frame`.
 pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay {
     use HideableConcept::{Chosen, RuleChanges, SandboxDetails, Status};
-    let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
 
     // Show what the user needs to follow their own steps, unless that would give an exercise away.
     let mut view = frame.view.clone();
@@ -43,7 +42,12 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
     if is_only_text {
         visibility.switch_to_sandbox_layout();
     }
-    FreePlay::new(&title, run.clone(), visibility)
+    FreePlay::new(&title_on(frame), run.clone(), visibility)
+}
+
+/// Returns the title of an experiment on `frame`, until the user names it.
+pub(super) fn title_on(frame: &LessonFrame) -> String {
+    format!("Experiment on {}/{}", frame.lesson.id, frame.page)
 }
 
 /// Creates a prepared run: the steps of `run` so far, with `plan` recorded ahead of them.

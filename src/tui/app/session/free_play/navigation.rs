@@ -39,6 +39,17 @@ pub(crate) fn handle_move(
     play: &mut FreePlay,
     movement: Move,
 ) -> Result<Option<String>, InputError> {
+    let was_replaying = play.run().node_to_replay().is_some();
+    let notice = make_move(play, movement)?;
+    // The next step would look like any other, although the presenter has never seen it.
+    let has_reached_end = was_replaying && play.run().node_to_replay().is_none();
+    if notice.is_none() && has_reached_end && play.is_named_by_user() {
+        return Ok(Some("This is the last recorded step.".to_owned()));
+    }
+    Ok(notice)
+}
+
+fn make_move(play: &mut FreePlay, movement: Move) -> Result<Option<String>, InputError> {
     match movement {
         Move::Forward if play.run().steps_ahead() > 0 => play.navigate(|run| _ = run.redo()),
         Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => play.take_next_step()?,

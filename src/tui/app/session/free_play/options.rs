@@ -3,9 +3,9 @@
 
 use itertools::{Itertools, chain};
 
-use super::FreePlay;
 use super::origin::Origin;
 use super::visibility::Visibility;
+use super::{FreePlay, experiment};
 use crate::engine::narration::{ViewOptions, join_with_and};
 use crate::engine::protocol::ProtocolOptions;
 use crate::engine::sim::{
@@ -70,29 +70,26 @@ pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(
     play.apply_plan(&Plan::immediate(actions))
 }
 
-/// Returns a new run with the starting point, the title, the view and the [`latest_settings`] of
+/// Returns a new run with the starting point, the view and the [`latest_settings`] of
 /// `play`. An experiment's starting point is the state after the fault that opened it.
 pub(crate) fn new_run(play: &FreePlay) -> Result<FreePlay, InputError> {
     let settings = latest_settings(play);
-    let (run, origin) = match play.origin() {
-        // The title and the captions of a prepared run are about its own steps.
-        Origin::Prepared { .. } | Origin::Page { verdict: Some(_), .. } => {
-            return run_without_steps(play, &settings);
+    // The view and the starting point of a prepared run are about its own steps.
+    if play.is_prepared() {
+        return run_without_steps(play, &settings);
+    }
+    let mut new = if let Some(frame) = play.origin().frame() {
+        let mut run = play.run().clone();
+        run.jump_to_step(play.first_step());
+        let visibility = Visibility::new(play.view().clone(), play.origin().clone());
+        FreePlay::new(&experiment::title_on(frame), run.with_only_current_run(), visibility)
+    } else {
+        let mut setup = play.run().setup().clone();
+        if play.has_gap_in_command_names() {
+            setup.names.clear();
         }
-        Origin::Page { start, .. } => {
-            let mut run = play.run().clone();
-            run.jump_to_step(*start);
-            (run.with_only_current_run(), play.origin().clone())
-        }
-        Origin::Sandbox { has_gap_in_command_names } => {
-            let mut setup = play.run().setup().clone();
-            if *has_gap_in_command_names {
-                setup.names.clear();
-            }
-            (RunTree::new(setup)?, Origin::Sandbox { has_gap_in_command_names: false })
-        }
+        FreePlay::sandbox(DEFAULT_RUN_TITLE, RunTree::new(setup)?)
     };
-    let mut new = FreePlay::new(play.title(), run, Visibility::new(play.view().clone(), origin));
     apply(&mut new, &settings)?;
     Ok(new)
 }

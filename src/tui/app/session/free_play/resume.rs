@@ -25,6 +25,7 @@ pub(crate) fn capture(play: &FreePlay) -> Autosave {
 fn saved_experiment(play: &FreePlay, start: u32) -> SavedExperiment {
     SavedExperiment {
         start,
+        is_prepared: play.is_prepared(),
         verdict: play.origin().verdict().map(str::to_owned),
         shows: play.view().visible.iter().map(ToString::to_string).collect(),
         hides: play.view().hidden_messages.iter().map(|kind| kind.name().to_owned()).collect(),

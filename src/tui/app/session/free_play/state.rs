@@ -15,6 +15,7 @@ use crate::engine::narration::ViewOptions;
 use crate::engine::sim::{Action, CommandSubmissionMode, TimingSettings};
 use crate::engine::timeline::{Plan, RunTree};
 use crate::tui::app::input::InputError;
+use crate::tui::app::library::DEFAULT_RUN_TITLE;
 use crate::tui::scene::{
     MainContent, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_stall,
     main_content, reports_new_violation,
@@ -33,8 +34,10 @@ const MAX_STEPS_PER_TICK: usize = 200;
 #[derive(Clone)]
 pub(crate) struct FreePlay {
     title: String,
-    /// The path that the user has last written the run to, since it was opened.
-    written_path: Option<String>,
+    /// The path that the user has last written the run to, or else opened it from.
+    path: Option<String>,
+    /// If the run was opened from a file, its [`RunTree::content_revision`] at that time.
+    revision_in_file: Option<u64>,
     stepper: Stepper,
     visibility: Visibility,
     autoplay: Autoplay,
@@ -49,7 +52,8 @@ impl FreePlay {
         };
         Self {
             title: title.to_owned(),
-            written_path: None,
+            path: None,
+            revision_in_file: None,
             stepper: Stepper::new(run, submission_mode),
             visibility,
             autoplay: Autoplay::default(),
@@ -87,14 +91,30 @@ impl FreePlay {
         &self.title
     }
 
-    pub(crate) fn written_path(&self) -> Option<&str> {
-        self.written_path.as_deref()
+    pub(crate) fn path(&self) -> Option<&str> {
+        self.path.as_deref()
     }
 
     /// Records that the run has been written to `path`, with this `title`.
     pub(crate) fn set_written(&mut self, path: &str, title: String) {
-        self.written_path = Some(path.to_owned());
+        self.path = Some(path.to_owned());
         self.title = title;
+    }
+
+    /// Records that the run has just been read from the user's file `path`.
+    pub(crate) fn set_opened_from(&mut self, path: &str) {
+        self.path = Some(path.to_owned());
+        self.revision_in_file = Some(self.run().content_revision());
+    }
+
+    /// Returns `true` if the run was opened from a file, and the user has only moved through it.
+    pub(crate) fn is_same_as_its_file(&self) -> bool {
+        self.revision_in_file == Some(self.run().content_revision())
+    }
+
+    /// Returns `true` for a sandbox run to which the user has given a file or a title.
+    pub(super) fn is_named_by_user(&self) -> bool {
+        !self.is_experiment() && (self.path.is_some() || self.title != DEFAULT_RUN_TITLE)
     }
 
     pub(crate) const fn view(&self) -> &ViewOptions {
