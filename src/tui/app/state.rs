@@ -100,6 +100,8 @@ impl App {
             Key::Ctrl('l') => return vec![Effect::RepaintAll],
             _ => {}
         }
+        let is_typing_text = self.overlay().and_then(Overlay::text_input).is_some();
+        let key = if is_typing_text { key } else { key.to_half_width() };
         let was_blanked = std::mem::take(&mut self.is_screen_blanked);
         let is_ignored = was_blanked || self.typo_guard.swallows(key);
         if is_ignored || self.overlay().is_none() && self.notice.scroll(key) {

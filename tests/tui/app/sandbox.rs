@@ -602,3 +602,10 @@ fn move_that_is_refused_still_pauses_autoplay() {
     let mut tui = sandbox();
     tui.press("g").shows("[g] pause").press("end").does_not_show("[g] pause");
 }
+
+#[test]
+fn full_width_keys_act_like_their_ascii_twins_except_in_a_text_field() {
+    assert_eq!(sandbox().press("？").text(), sandbox().press("?").text());
+    assert!(!sandbox().press("ｃ Ａ １").is_up("A1"));
+    assert_eq!(sandbox().press("Ｃ ？ enter").run_tree().caption(), Some("？"));
+}

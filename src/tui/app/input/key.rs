@@ -74,6 +74,19 @@ impl Key {
     /// The space bar.
     pub const SPACE: Self = Self::Char(' ');
 
+    /// Returns the ASCII twin of a full-width form, such as `?` for `？`. Chinese and Japanese input
+    /// methods send those.
+    pub(crate) fn to_half_width(self) -> Self {
+        match self {
+            Self::Char('\u{3000}') => Self::SPACE,
+            Self::Char(symbol @ '！'..='～') => {
+                let offset = u32::from(symbol) - u32::from('！');
+                Self::Char(char::from(b'!' + offset as u8))
+            }
+            _ => self,
+        }
+    }
+
     /// Translates a `word` from a shell or Vim into our key: `exit` becomes `q`, for example.
     pub fn for_shell_or_vim_word(word: &str) -> Option<Self> {
         match word.to_lowercase().as_str() {
