@@ -19,8 +19,8 @@ use std::{io, panic};
 
 use crossterm::style::{ResetColor, force_color_output};
 use crossterm::terminal::{
-    EnterAlternateScreen, LeaveAlternateScreen, disable_raw_mode, enable_raw_mode,
-    is_raw_mode_enabled,
+    Clear, ClearType, EnterAlternateScreen, LeaveAlternateScreen, disable_raw_mode,
+    enable_raw_mode, is_raw_mode_enabled,
 };
 use crossterm::{cursor, event, execute};
 use event_loop::EventLoop;
@@ -143,6 +143,8 @@ fn restore_terminal() {
     let _ = execute!(out, event::DisableMouseCapture);
     let _ = execute!(out, event::DisableBracketedPaste);
     let _ = execute!(out, ResetColor);
+    // By default, GNU screen has no alternate screen, so the prompt would land inside the picture.
+    let _ = execute!(out, Clear(ClearType::All), cursor::MoveTo(0, 0));
     let _ = execute!(out, LeaveAlternateScreen);
     let _ = execute!(out, cursor::Show);
     let _ = disable_raw_mode();

@@ -486,3 +486,14 @@ fn random_input_loses_no_work() {
 fn random_input_of_2000_keys_loses_no_work() {
     send_random_input(30, 2000);
 }
+
+#[test]
+fn terminal_without_an_alternate_screen_is_left_blank() {
+    let (_data, mut terminal) = start_sandbox();
+    terminal.type_keys("\x03");
+    terminal.assert_exits_with(0);
+    let output = String::from_utf8_lossy(&terminal.bytes()).into_owned();
+    let mut parser = vt100::Parser::default();
+    parser.process(output.replace("\x1b[?1049h", "").replace("\x1b[?1049l", "").as_bytes());
+    assert!(!parser.screen().contents().contains("Acceptor"), "{}", parser.screen().contents());
+}
