@@ -177,6 +177,7 @@ pub enum LogRule {
     OneLeaderPerBallot,
     OneCommandPerBallot,
     QuorumOfPromises,
+    PromisesCoverSlot,
     HighestReportedCommand,
     QuorumOfVotes,
     ApplyChosen,
@@ -217,6 +218,9 @@ impl LogRule {
             Self::QuorumOfPromises => {
                 "a leader proposes only after a quorum promises its ballot (needed for \
                  PMMC invariant C2)"
+            }
+            Self::PromisesCoverSlot => {
+                "a promise counts only for the slots whose votes it reports (PMMC section 4.2)"
             }
             Self::HighestReportedCommand => {
                 "a leader proposes the command with the highest reported ballot (needed \
@@ -274,6 +278,9 @@ impl LogRule {
                 "counting a duplicated p1b twice, counting a stale p1b from an earlier ballot, or \
                  counting a rejection"
             }
+            Self::PromisesCoverSlot => {
+                "taking a garbage-collected slot for a free one, because the p1b has no vote for it"
+            }
             Self::HighestReportedCommand => {
                 "preferring the leader's own proposal, merging the p1b replies without comparing \
                  ballots slot by slot, or counting a stale or duplicated p1b"
@@ -312,6 +319,7 @@ impl LogRule {
             Self::OneCommandPerBallot | Self::QuorumOfVotes | Self::ReportedAsChosenIsChosen => {
                 "proposals"
             }
+            Self::PromisesCoverSlot => "garbage-collection",
             Self::HighestReportedCommand => "preemption",
             Self::ApplyOnce | Self::ApplyChosen | Self::ApplyInOrder | Self::ResumeAfterChosen => {
                 "log-gaps"

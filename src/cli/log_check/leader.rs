@@ -144,8 +144,13 @@ impl QuorumCheck<'_> {
         let message = format!(
             "{name} proposes in ballot {ballot} with {count} of the {quorum} promises it needs"
         );
-        let mut error = LogError::violation(LogRule::QuorumOfPromises, message)
-            .with_offending_span(line.field_span("ballot"));
+        let rule = if count + unusable_reports.len() >= quorum {
+            LogRule::PromisesCoverSlot
+        } else {
+            LogRule::QuorumOfPromises
+        };
+        let mut error =
+            LogError::violation(rule, message).with_offending_span(line.field_span("ballot"));
         for SlotReport { name, promise, .. } in usable_reports {
             error =
                 error.with_evidence(promise.line.field_span("node"), format!("{name} promised"));

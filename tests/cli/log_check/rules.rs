@@ -185,7 +185,8 @@ fn promise_neither_reports_nor_counts_below_from_slot() {
     let log = chosen.line(truncated(2));
     log.clone().propose("L1", [1, 1], 2, "B").assert_passes();
     log.clone().propose("L1", [1, 1], 1, "A").assert_passes();
-    let text = log.propose("L1", [1, 1], 1, "B").assert_breaks(LogRule::QuorumOfPromises);
+    let text = log.propose("L1", [1, 1], 1, "B").assert_breaks(LogRule::PromisesCoverSlot);
+    assert!(text.contains("lesson garbage-collection") && !text.contains("duplicated"), "{text}");
     assert!(text.contains("does not count for slot 1"), "{text}");
 }
 
