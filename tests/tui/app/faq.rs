@@ -288,3 +288,22 @@ fn faq_entry_with_a_quiz_shows_feedback_before_closing() {
     tui.press(&digit.to_string()).shows("✓ RIGHT").shows("In black and white.");
     tui.press("space").shows("My page");
 }
+
+#[test]
+fn common_questions_in_a_students_words_list_their_entry_first() {
+    let questions = [
+        ("why majority", "Why does Paxos need a majority?"),
+        ("which ballot should I use after a rejection", "What happens when a leader is preempted?"),
+        ("why do we need two phases", "Why is phase 1 needed?"),
+        ("what do I write to disk", "What must be in stable storage?"),
+        ("can there be two leaders", "Can two leaders be active at once?"),
+        ("why highest ballot", "Why does pmax pick the highest ballot?"),
+        ("my leaders keep interrupting each other", "Can leaders preempt each other forever?"),
+        ("how many servers can die", "How many failures can Paxos tolerate?"),
+        ("my log has a hole", "What if there is a gap in the log?"),
+        ("same request executed twice", "Can a command be performed twice?"),
+    ];
+    let hits = questions.map(|(query, title)| (query, title, listed(&search(query)).remove(0)));
+    let misses: Vec<_> = hits.iter().filter(|(_, title, first)| title != first).collect();
+    assert!(misses.is_empty(), "{misses:#?}");
+}
