@@ -227,7 +227,7 @@ fn random_run(seed: u64) -> RunTree {
 /// Asserts that the lesson made from each run shows the run's states and passes `paxoscope check`.
 fn assert_random_runs_make_valid_lessons(count: u64) {
     let dir = tempdir().unwrap();
-    for seed in 0..count {
+    for seed in crate::seeds(count) {
         let mut run = random_run(seed);
         let output = make_lesson(dir.path(), &scenario_from_run(&run, "Random").to_ron());
         let frames = lesson_frames(&parse(&output)).unwrap();

@@ -14,11 +14,11 @@ use crate::scaled_case_count;
 
 /// Returns the settings for a test with `count` cases, scaled like [`scaled_case_count`].
 ///
-/// The seed is fixed so that failures are reproducible. Set `PROPTEST_RNG_SEED` to try other cases.
+/// The seed is fixed so that failures are reproducible. Set `SEED` to try other cases.
 pub(crate) fn cases(count: usize) -> ProptestConfig {
     ProptestConfig {
         cases: scaled_case_count(count) as u32,
-        rng_seed: RngSeed::Fixed(0),
+        rng_seed: RngSeed::Fixed(crate::first_seed()),
         failure_persistence: None,
         ..ProptestConfig::default()
     }

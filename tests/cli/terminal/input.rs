@@ -147,7 +147,7 @@ fn random_bytes_do_not_crash() {
     // Leave out Ctrl-C, Ctrl-Z, `q` and `S`, which would quit, suspend, or save to a random path.
     let mut alphabet: Vec<u8> = (0..=u8::MAX).collect();
     alphabet.retain(|byte| !b"\x03\x1aqS".contains(byte));
-    for seed in 0..scaled_case_count(10) {
+    for seed in crate::seeds(scaled_case_count(10)) {
         let mut rng = Rng::new(seed);
         let mut bytes = Vec::new();
         for _ in 0..2_000 {

@@ -451,7 +451,7 @@ fn send_random_input(sessions: u64, count: usize) {
     let letters: Vec<String> =
         (' '..='~').filter(|letter| !matches!(letter, 'q' | 'S')).map(String::from).collect();
     let keys: Vec<&str> = special.into_iter().chain(letters.iter().map(String::as_str)).collect();
-    for seed in 0..sessions {
+    for seed in crate::seeds(sessions) {
         let mut rng = Rng::new(seed);
         let (data, mut terminal) = start_sandbox();
         for _ in 0..count {

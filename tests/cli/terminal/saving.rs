@@ -399,7 +399,7 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
         "h",
     ];
     let data = tempdir().unwrap();
-    let mut rng = Rng::new(7);
+    let mut rng = Rng::new(crate::first_seed());
     let open = || {
         let mut window = Terminal::start(data.path(), &[]);
         window.wait_for("Saved runs");

@@ -398,7 +398,7 @@ impl OutcomeCounts {
 #[test]
 fn states_that_random_runs_reach_are_never_ruled_out() {
     let mut counts = OutcomeCounts::default();
-    for seed in 0..scaled_case_count(24) {
+    for seed in crate::seeds(scaled_case_count(24)) {
         let rng = &mut Rng::new(seed);
         let mut case = random_case(seed, 3 + usize::from(seed % 8 == 0), rng);
         let mut end = case.start.clone();
@@ -423,7 +423,7 @@ fn states_that_random_runs_reach_are_never_ruled_out() {
 #[test]
 fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
     let (mut blamed, mut reached_during_outage) = (0, 0);
-    for seed in 0..full_case_count(24) {
+    for seed in crate::seeds(full_case_count(24)) {
         let rng = &mut Rng::new(seed);
         let mut start = state_after("cluster: (replicas: 1)", "");
         let mut lines = take_random_steps(&mut start, rng.next_below(20), rng);
@@ -493,7 +493,7 @@ fn search_agrees_with_the_unreduced_search_on_dozens_of_cases() {
 fn compare_with_the_unreduced_search(cases: u64) {
     use ActionKind::{Elect, Propose, Resend, Restart};
     let mut counts = OutcomeCounts::default();
-    for seed in 0..cases {
+    for seed in crate::seeds(cases) {
         let rng = &mut Rng::new(seed);
         let case = random_case(seed, 2 + rng.next_below(2), rng);
         let mut kinds = vec![Elect, Propose, Resend, Restart];
@@ -593,7 +593,7 @@ fn runs_with_the_same_fingerprint_have_the_same_successors() {
 #[test]
 fn random_runs_with_the_same_fingerprint_have_the_same_successors() {
     let mut pairs = 0;
-    for seed in 0..scaled_case_count(12) {
+    for seed in crate::seeds(scaled_case_count(12)) {
         let rng = &mut Rng::new(seed);
         let case = random_case(seed, 3, rng);
         let mut end = case.start.clone();

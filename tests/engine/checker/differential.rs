@@ -150,7 +150,7 @@ fn check_seeds(first: u64, count: u64) {
 
 #[test]
 fn checker_agrees_with_naive_search() {
-    check_seeds(500, full_case_count(50));
+    check_seeds(crate::first_seed() + 500, full_case_count(50));
 }
 
 /// Set `FIRST_SEED` and `CASES` in the environment to check other cases.

@@ -50,7 +50,7 @@ fn performed_command_is_never_chosen_for_another_slot() {
     let setup = Scenario::parse("performed", text).unwrap().setup().unwrap();
     let faults = parse_allowance(&format!("{UNLIMITED_FAULTS},submit,elect=*"));
     let mut ruled_out_count = 0;
-    for seed in 0..scaled_case_count(30) {
+    for seed in crate::seeds(scaled_case_count(30)) {
         let rng = &mut Rng::new(seed);
         let mut state = State::new(&setup).unwrap();
         let mut allowance = parse_allowance("submit,elect=2,duplicate,resend");

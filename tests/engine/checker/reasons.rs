@@ -399,7 +399,7 @@ fn restart_count(actions: &[Action]) -> usize {
 #[test]
 fn every_statement_of_a_reason_is_true_of_the_state() {
     let mut kinds = BTreeMap::new();
-    for seed in 0..full_case_count(2_000) {
+    for seed in crate::seeds(full_case_count(2_000)) {
         let case = random_case(seed, 3..=5);
         if let Some(reason) = Reason::find(&case.start, &case.goal()) {
             let description = &case.description;
@@ -413,7 +413,7 @@ fn every_statement_of_a_reason_is_true_of_the_state() {
 
 #[test]
 fn states_that_random_runs_reach_have_no_reason_against_them() {
-    for seed in 0..scaled_case_count(60) {
+    for seed in crate::seeds(scaled_case_count(60)) {
         let rng = &mut Rng::new(seed);
         let mut states = vec![random_case(seed, 3..=5).start];
         let mut end = states[0].clone();
@@ -486,7 +486,7 @@ fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max
 
 #[test]
 fn reasons_and_built_runs_agree_with_the_search() {
-    compare_with_search(0..scaled_case_count(80), &(3..=3), 3_000);
+    compare_with_search(crate::seeds(scaled_case_count(80)), &(3..=3), 3_000);
 }
 
 /// Set `FIRST_SEED` and `CASES` in the environment to check other questions.
@@ -666,7 +666,7 @@ fn checked_summaries(case: &Case, run: &[Action]) -> Vec<BallotSummary> {
 #[test]
 fn summary_of_each_ballot_can_be_rebuilt_from_the_run() {
     let mut origins = Vec::new();
-    for seed in 0..scaled_case_count(200) {
+    for seed in crate::seeds(scaled_case_count(200)) {
         let case = random_case(seed, 3..=5);
         if let Some(run) = built_run(&case.start, &case.goal()) {
             origins.extend(checked_summaries(&case, &run).iter().map(|summary| summary.origin));
@@ -774,7 +774,7 @@ impl Case {
 #[test]
 fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
     let mut kinds = Vec::new();
-    for seed in 0..full_case_count(700) {
+    for seed in crate::seeds(full_case_count(700)) {
         let case = random_case(seed, 3..=5);
         let (start, goal) = (&case.start, &case.goal());
         let Some(run) = built_run(start, goal).filter(|run| !run.is_empty()) else {
@@ -831,7 +831,7 @@ fn nothing_is_said_to_be_chosen_only_if_no_run_with_those_votes_chooses() {
         );
         let start = &state_after(&fields, "");
         let outcomes = Vec::from_iter(outcomes_of_all_runs(acceptors, quorums));
-        for seed in 0..scaled_case_count(200) {
+        for seed in crate::seeds(scaled_case_count(200)) {
             let rng = &mut Rng::new(seed);
             let (votes, _) = rng.pick(&outcomes).unwrap();
             let listed =

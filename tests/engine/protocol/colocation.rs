@@ -139,7 +139,7 @@ fn leaders_duel_unless_they_wait_after_a_preemption() {
     let mut setup = scenario.setup().unwrap();
     setup.options.on_preempted = OnPreempted::Wait;
     let runner = RandomRunner { setup, max_steps: 4_000, faults: Vec::new(), is_fair: true };
-    for seed in 0..20 {
+    for seed in crate::seeds(20) {
         assert_eq!(pending_command(&runner.run(seed).1.world), None, "seed {seed}");
     }
 }

@@ -367,7 +367,7 @@ fn recover(setup: &Setup, actions: Vec<Action>) -> RunTree {
 /// garbage.
 fn check_random_runs(runs: u64) {
     let (mut resized, mut collected) = (0, 0);
-    for seed in 0..runs {
+    for seed in crate::seeds(runs) {
         let setup = random_setup(&mut Rng::new(seed));
         let (state, actions) = random_run(&setup, seed);
         assert_eq!(state.monitor.violations(), [], "seed {seed}: {setup:?}");

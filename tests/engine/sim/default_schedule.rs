@@ -199,7 +199,7 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
     use ActionKind::{Crash, Drop, Duplicate, Partition, Resend};
     let mut available = 0;
     let rounds = crate::scaled_case_count(60);
-    for seed in 0..rounds {
+    for seed in crate::seeds(rounds) {
         let mut setup = random_setup(seed);
         if seed % 2 == 0 {
             setup.options.duplicate_request = OnDuplicateRequest::Answer;
@@ -229,7 +229,7 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
 fn retired_acceptors_are_not_needed_after_random_faults() {
     use ActionKind::{Crash, Drop, Duplicate, Resend};
     let mut retired = 0;
-    for seed in 0..crate::scaled_case_count(15) {
+    for seed in crate::seeds(crate::scaled_case_count(15)) {
         println!("seed {seed}");
         let mut run = RunTree::new(reconfigurable_setup(seed)).unwrap();
         let mut schedule = Schedule::new(seed, [Crash, Drop, Duplicate, Resend]);

@@ -84,7 +84,7 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
 #[test]
 fn incremental_check_agrees_with_full_check_under_faults_and_bugs() {
     let mut violated = BTreeSet::new();
-    let mut seeds = Rng::new(1);
+    let mut seeds = Rng::new(crate::first_seed());
     for _ in 0..scaled_case_count(1) {
         for &bug in sample_in_debug_build(Bug::ALL) {
             violated.extend(compare_in_random_run(seeds.next_u64(), bug, false));

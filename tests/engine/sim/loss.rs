@@ -181,7 +181,7 @@ fn every_command_is_performed_after_tolerated_crashes_and_healed_partitions() {
     for is_timed in [false, true] {
         let rounds = crate::scaled_case_count(25);
         let lost: usize =
-            (0..rounds).map(|seed| check_every_command_is_performed(seed, is_timed)).sum();
+            crate::seeds(rounds).map(|seed| check_every_command_is_performed(seed, is_timed)).sum();
         assert!(lost as u64 > 10 * rounds, "{lost}");
     }
 }

@@ -108,7 +108,7 @@ fn check_rolling_restart(seed: u64) {
 
 #[test]
 fn rolling_restart_causes_no_gap_above_two_seconds() {
-    for seed in 0..crate::scaled_case_count(20) {
+    for seed in crate::seeds(crate::scaled_case_count(20)) {
         check_rolling_restart(seed);
     }
 }
@@ -229,7 +229,7 @@ fn check_run_with_lasting_crashes(seed: u64) -> bool {
 
 fn check_runs_with_lasting_crashes(count: u64) {
     let with_retired =
-        (0..count).filter(|&seed| check_run_with_lasting_crashes(seed)).count() as u64;
+        crate::seeds(count).filter(|&seed| check_run_with_lasting_crashes(seed)).count() as u64;
     println!("{with_retired} of {count} runs shut down a retired acceptor");
     assert!(with_retired > count / 8);
 }
@@ -243,7 +243,7 @@ fn commands_keep_completing_while_a_minority_stays_down() {
 #[ignore = "takes minutes without --release"]
 fn commands_keep_completing_in_a_thousand_runs() {
     check_runs_with_lasting_crashes(1_000);
-    for seed in 0..1_000 {
+    for seed in crate::seeds(1_000) {
         check_rolling_restart(seed);
     }
 }

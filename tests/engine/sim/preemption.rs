@@ -132,7 +132,7 @@ pub(super) fn random_setup(seed: u64) -> Setup {
 fn preemption_succeeds_or_fails_for_a_valid_reason_in_random_states() {
     use ActionKind::{Crash, Drop, Duplicate, Partition, Resend};
     let mut outcomes = [0; 4];
-    for seed in 0..crate::scaled_case_count(45) {
+    for seed in crate::seeds(crate::scaled_case_count(45)) {
         let mut world = World::new(&random_setup(seed)).unwrap();
         let mut schedule = Schedule::new(seed, [Crash, Drop, Duplicate, Partition, Resend]);
         for _ in 0..150 {

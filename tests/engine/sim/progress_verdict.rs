@@ -121,7 +121,8 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
     // Regression seeds, for wrong verdicts about a bug that counts a reply twice, leaders that only
     // look idle, and a reconfiguration that its last votes complete.
     let regression_seeds = [39_452, 47_257, 73_066, 424, 42_743, 54_442];
-    let counts = (0..crate::scaled_case_count(2_000)).chain(regression_seeds).map(check).counts();
+    let counts =
+        crate::seeds(crate::scaled_case_count(2_000)).chain(regression_seeds).map(check).counts();
     println!("{counts:?}");
     assert_eq!(counts.get("wrong"), None);
     assert!(counts["open"] < counts["stuck"] + counts["can decide"]);
@@ -131,7 +132,7 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
 #[test]
 fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
     let mut repaired = 0;
-    for seed in 0..crate::scaled_case_count(500) {
+    for seed in crate::seeds(crate::scaled_case_count(500)) {
         let mut run = random_run(seed);
         run.set_timing(None).unwrap();
         let is_safe = run.state().monitor.ever_violated_invariants().is_empty();

@@ -33,7 +33,7 @@ fn variants() -> Vec<Setup> {
 #[test]
 fn random_schedule_takes_every_kind_of_action_that_it_is_given() {
     let mut missing = ActionKind::ALL.to_vec();
-    for seed in 0..10 {
+    for seed in crate::seeds(10) {
         let mut world = World::new(&Setup::default()).unwrap();
         let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
         for _ in 0..500 {
@@ -61,7 +61,7 @@ fn correct_variants_violate_no_invariant_in_many_runs() {
                 faults: Schedule::tolerated_kinds(),
                 is_fair: false,
             };
-            for seed in 0..seeds {
+            for seed in crate::seeds(seeds) {
                 let (actions, end) = runner.run(seed);
                 assert_eq!(
                     end.monitor.violations(),

@@ -300,7 +300,7 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
 }
 
 fn check_diagnoses(runs: u64, check: fn(u64) -> Option<&'static str>) {
-    let kinds: BTreeSet<_> = (0..runs).filter_map(check).collect();
+    let kinds: BTreeSet<_> = crate::seeds(runs).filter_map(check).collect();
     for kind in ["response", "decision", "promises", "votes"] {
         assert!(kinds.contains(kind), "{kinds:?}");
     }

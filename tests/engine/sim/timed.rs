@@ -405,7 +405,7 @@ fn has_answered_all_clients_since(world: &World, first_command: usize) -> bool {
 
 #[test]
 fn faulty_runs_stay_safe_and_recover() {
-    for seed in 0..crate::scaled_case_count(30) {
+    for seed in crate::seeds(crate::scaled_case_count(30)) {
         check_faulty_run(seed);
     }
 }
@@ -413,7 +413,7 @@ fn faulty_runs_stay_safe_and_recover() {
 #[test]
 #[ignore = "takes minutes without --release"]
 fn a_thousand_faulty_runs_stay_safe_and_recover() {
-    for seed in 0..1_000 {
+    for seed in crate::seeds(1_000) {
         check_faulty_run(seed);
     }
 }

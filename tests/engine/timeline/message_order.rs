@@ -54,7 +54,7 @@ fn messages_that_waited_for_a_restart_arrive_in_order() {
 
 #[test]
 fn every_duel_ends_once_preempted_leaders_wait() {
-    for seed in 0..crate::scaled_case_count(20) {
+    for seed in crate::seeds(crate::scaled_case_count(20)) {
         let mut setup = Setup::default();
         setup.cluster.leaders = 2 + (seed % 2) as u8;
         setup.options.on_preempted = OnPreempted::Rescout;

@@ -25,7 +25,7 @@ fn allowed_moves(tui: &Tui) -> Vec<Action> {
 /// Makes one to five random moves in each built-in task, and calls `check` with their number.
 fn after_random_moves(check: impl Fn(&mut Tui, usize)) {
     let mut task_count = 0;
-    for seed in 0..scaled_case_count(5) {
+    for seed in crate::seeds(scaled_case_count(5)) {
         let mut rng = Rng::new(seed);
         for lesson in lessons_to_page_through() {
             let mut tui = Tui::lesson(&lesson);

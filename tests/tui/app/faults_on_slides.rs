@@ -65,7 +65,7 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
     let untimed = frames.iter().positions(|frame| frame.timed_part.is_none());
     let mut tui = slide(1, 1);
     let mut checked_names = BTreeMap::from(EXPERIMENT_KEYS.map(|keys| (keys, 0)));
-    let cases = sample_in_debug_build(untimed).cartesian_product(EXPERIMENT_KEYS);
+    let cases = untimed.cartesian_product(EXPERIMENT_KEYS);
     for (index, keys) in sample_in_debug_build(cases) {
         tui.app.seek(index);
         let (key, target) = keys.split_at(1);

@@ -406,17 +406,41 @@ fn scenario(tui: &Tui) -> Scenario {
 }
 
 /// Returns keys that are often refused only after part of their work has been done.
-fn keys_that_fail_late() -> impl Strategy<Value = String> {
+fn keys_that_fail_late() -> Vec<String> {
     let (to_reconfigure, on_to_window) = ("down ".repeat(8), "down ".repeat(12));
     let smallest_window = "left ".repeat(9);
-    select(vec![
+    vec![
         // The window is too small for a reconfiguration, given the slots that are in use.
         format!(
             "> > s enter s enter > o {to_reconfigure}left {on_to_window}{smallest_window}enter"
         ),
         // A timed run is stuck, but its timers go on.
-        "c A 0 c A 1 t > > >".to_owned(),
-    ])
+        "c A 0 c A 1 t > > > > > >".to_owned(),
+    ]
+}
+
+/// Presses `keys`, and returns how many were refused. Asserts that those have changed nothing.
+fn count_harmless_refusals(tui: &mut Tui, keys: &str) -> usize {
+    let mut refusals = 0;
+    for key in keys.split(' ') {
+        // Page Down closes an experiment that has no next step.
+        let Some(before) = tui.app.session().map(Session::to_scenario) else { break };
+        if tui.press(key).app.did_last_operation_fail() {
+            assert!(scenario(tui) == before, "{key}\n{}", tui.text());
+            refusals += 1;
+        }
+    }
+    refusals
+}
+
+/// After random input, these keys may all succeed. This shows that they can be refused at all.
+#[test]
+fn keys_that_fail_late_are_refused_in_a_new_sandbox() {
+    for keys in keys_that_fail_late() {
+        let mut tui = sandbox();
+        let (earlier, last) = keys.rsplit_once(' ').unwrap();
+        assert_eq!(count_harmless_refusals(tui.press(earlier), last), 1, "{keys}\n{}", tui.text());
+    }
 }
 
 proptest! {
@@ -435,7 +459,7 @@ proptest! {
 
         tui.press("z");
         if reopens {
-            tui.press("t t").reopen();
+            tui.open_saved(tui.file());
         }
         let new = tui.run_tree().clone();
         prop_assert_eq!(&new.world().context().options, &old.world().context().options);
@@ -469,6 +493,7 @@ proptest! {
                 visited.push(node);
             }
         }
+        prop_assert!(!visited.is_empty(), "Page Up was always refused");
         for node in visited.into_iter().rev() {
             prop_assert_eq!(tui.press("page-down").run_tree().current_node_id(), node);
         }
@@ -491,17 +516,11 @@ proptest! {
     fn refused_key_changes_nothing(
         open in opener(),
         inputs in inputs(),
-        keys in keys_that_fail_late(),
+        keys in select(keys_that_fail_late()),
         more_keys in vec(select([STEPS, MOVES, CHANGES].concat()), 4),
     ) {
         let mut tui = after(open, &inputs);
-        for key in keys.split(' ').chain(more_keys.iter().flat_map(|keys| keys.split(' '))) {
-            // Page Down closes an experiment that has no next step.
-            let Some(before) = tui.app.session().map(Session::to_scenario) else { break };
-            if tui.press(key).app.did_last_operation_fail() {
-                prop_assert!(scenario(&tui) == before, "{key}\n{}", tui.text());
-            }
-        }
+        count_harmless_refusals(&mut tui, &format!("{keys} {}", more_keys.join(" ")));
     }
 
     #[test]

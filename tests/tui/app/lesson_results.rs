@@ -121,7 +121,7 @@ fn pages_revealed_by_random_keys(tui: &mut Tui, rng: &mut Rng) -> BTreeSet<usize
 #[test]
 fn only_a_key_that_says_so_reveals_anything_and_the_result_records_exactly_that() {
     let mut reveal_count = 0;
-    for (lesson, seed) in iproduct!(lessons_to_page_through(), 0..full_case_count(1)) {
+    for (lesson, seed) in iproduct!(lessons_to_page_through(), crate::seeds(full_case_count(1))) {
         if lesson.exercises().next().is_none() {
             continue;
         }

@@ -149,7 +149,7 @@ fn note_on_the_first_loss_mentions_held_messages_only_if_there_are_some() {
 #[test]
 fn symbol_of_a_lost_message_is_always_followed_by_text() {
     let mut count = 0;
-    for seed in 0..crate::scaled_case_count(10) {
+    for seed in crate::seeds(crate::scaled_case_count(10)) {
         crate::tui::fixtures::play_at_random(seed, (80, 24), |tui| {
             let screen = tui.text();
             for (_, rest) in screen.lines().filter_map(|line| line.split_once('⊘')) {

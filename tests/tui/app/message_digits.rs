@@ -77,7 +77,7 @@ fn space_delivers_the_next_message_even_if_no_digit_is_free_for_it() {
 #[test]
 fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_reload() {
     let mut shortages = 0;
-    for seed in 0..scaled_case_count(3) {
+    for seed in crate::seeds(scaled_case_count(3)) {
         let mut before = BTreeMap::new();
         play_at_random(seed, (80, 24), |tui| {
             let run = tui.run_tree().clone();

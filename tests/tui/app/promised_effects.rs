@@ -16,10 +16,10 @@ fn chosen_slot_count(tui: &Tui) -> usize {
 
 #[test]
 fn duel_holds_after_any_earlier_elections() {
-    for seed in 0..24 {
+    for seed in crate::seeds(24) {
         let mut run = sandbox().run_tree().clone();
         let mut schedule = Schedule::new(seed, []);
-        for _ in 0..seed * 3 {
+        for _ in 0..seed % 24 * 3 {
             run.apply(schedule.next(run.world()).unwrap()).unwrap();
         }
         let mut tui = Tui::run(&run_until_idle(&run).unwrap());

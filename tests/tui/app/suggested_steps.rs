@@ -36,7 +36,7 @@ fn milestone(tui: &Tui) -> Option<Milestone> {
 #[test]
 fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
     let mut longest_queue = 0;
-    for seed in 0..scaled_case_count(8) {
+    for seed in crate::seeds(scaled_case_count(8)) {
         let (mut tui, mut rng) = (default_sandbox(), Rng::new(seed));
         let mut keys = vec!["space"; 6 + 2 * (seed as usize % 8)];
         keys.extend(["s enter", "e L 0", "e L 1"]);

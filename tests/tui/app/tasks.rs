@@ -133,7 +133,7 @@ fn no_key_opens_an_experiment_in_an_unsolved_task() {
     const KEYS_WITH_A_TARGET: [&str; 13] =
         ["c", "r", "p", "e", "d", "x", "n", "C", "f w", "f l", "f y", "f u", "f X"];
     const TARGETS: [&str; 4] = ["enter", "down enter", "up enter", "1 enter"];
-    let mut rng = Rng::new(0);
+    let mut rng = Rng::new(crate::first_seed());
     for lesson in lessons_to_page_through() {
         let tasks = lesson.shown_pages().filter(|(_, page)| page.task().is_some());
         let mut tui = Tui::home(Vec::new());

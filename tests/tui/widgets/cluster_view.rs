@@ -229,7 +229,7 @@ fn assert_header_correct(screen: &DrawnScreen, run: &RunTree) {
 #[test]
 fn screen_matches_the_state_in_random_runs() {
     // Only odd seeds enable a bug, so at least two seeds are needed.
-    for seed in 0..scaled_case_count(4).max(2) {
+    for seed in crate::seeds(scaled_case_count(4).max(2)) {
         let mut run = RunTree::new(Setup::default()).unwrap();
         let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_max_requests(2);
         let mut votes = Votes::default();

@@ -82,7 +82,7 @@ fn phone_says_how_many_messages_a_digit_stands_for() {
 
 #[test]
 fn large_terminal_is_filled_and_has_dots_only_beside_a_label() {
-    for seed in 0..scaled_case_count(3).max(2) {
+    for seed in crate::seeds(scaled_case_count(3).max(2)) {
         play_at_random(seed, (200, 50), |tui| {
             let screen = DrawnScreen::of(tui);
             let text = screen.to_string();

@@ -93,7 +93,7 @@ fn rejection_sent(step: &Step) -> Option<&Envelope> {
 #[test]
 fn picture_shows_the_last_step_in_random_runs() {
     let mut marks = 0;
-    for seed in 0..scaled_case_count(4) {
+    for seed in crate::seeds(scaled_case_count(4)) {
         // When many messages are in flight, only the largest screen writes out the rejections.
         for size in [(80, 24), (120, 36), (170, 48)] {
             let mut rejections = BTreeSet::new();

@@ -161,7 +161,7 @@ fn no_message_vanishes_with_five_acceptors() {
         tui.press("o right right enter").press(keys);
         tuis.push(tui);
     }
-    for (seed, size) in (0..scaled_case_count(5)).cartesian_product([(80, 22), (80, 24)]) {
+    for (seed, size) in crate::seeds(scaled_case_count(5)).cartesian_product([(80, 22), (80, 24)]) {
         let mut tui = Tui::sandbox(cluster(5, 2, 2));
         tui.size = size;
         continue_at_random(tui, seed, |tui| assert_no_message_vanishes(tui));

@@ -26,7 +26,7 @@ use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::Color;
 
 use crate::common::screen::Tui;
-use crate::{reduced_in_debug_build, sample_in_debug_build, scaled_case_count};
+use crate::{full_case_count, reduced_in_debug_build, sample_in_debug_build};
 
 use crate::tui::fixtures::{
     DrawnScreen, for_each_sampled_lesson_frame, play_at_random, sandbox, sandbox_after, slide,
@@ -220,29 +220,29 @@ fn assert_walls_are_whole(screen: &DrawnScreen, walls: usize) {
 #[test]
 fn labels_wires_dots_and_walls_match_the_state_in_random_runs() {
     let (mut deliveries, mut wires, mut held, mut lost_and_held) = (0, 0, 0, 0);
-    // Odd and even seeds use different partitions, so at least two seeds are needed.
-    for seed in 0..scaled_case_count(3).max(2) {
-        for size in sample_in_debug_build([(80, 24), (100, 30), (120, 36)]) {
-            let mut steps = 0;
-            play_at_random(seed, size, |tui| {
-                steps += 1;
-                if steps % 20 == 10 && tui.world().partition().is_none() {
-                    tui.apply(["partition L0 A0", "partition L1 A1 A2"][seed as usize % 2]);
-                }
-                let (screen, scene) = (DrawnScreen::of(tui), tui.scene());
-                assert_only_next_is_filled(&screen, tui);
-                // If the boxes don't fit, each node is one row of a table, and there are no lanes.
-                if screen.nodes().any(|(_, area)| area.height == 1) {
-                    return;
-                }
-                deliveries += usize::from(assert_delivery_is_named(&screen, tui));
-                wires += assert_wires_point_at_receivers(&screen);
-                held += assert_held_messages_are_dots_on_their_senders_side(&screen, tui);
-                assert_no_arrowhead_touches_another_label(&screen);
-                lost_and_held += usize::from(assert_lost_and_held_do_not_touch(&screen));
-                assert_walls_are_whole(&screen, scene.picture.sides.len() - 1);
-            });
-        }
+    let sizes = [(80, 24), (100, 30), (120, 36)];
+    for (seed, size) in
+        sample_in_debug_build(itertools::iproduct!(crate::seeds(full_case_count(4)), sizes))
+    {
+        let mut steps = 0;
+        play_at_random(seed, size, |tui| {
+            steps += 1;
+            if steps % 20 == 10 && tui.world().partition().is_none() {
+                tui.apply(["partition L0 A0", "partition L1 A1 A2"][seed as usize % 2]);
+            }
+            let (screen, scene) = (DrawnScreen::of(tui), tui.scene());
+            assert_only_next_is_filled(&screen, tui);
+            // If the boxes don't fit, each node is one row of a table, and there are no lanes.
+            if screen.nodes().any(|(_, area)| area.height == 1) {
+                return;
+            }
+            deliveries += usize::from(assert_delivery_is_named(&screen, tui));
+            wires += assert_wires_point_at_receivers(&screen);
+            held += assert_held_messages_are_dots_on_their_senders_side(&screen, tui);
+            assert_no_arrowhead_touches_another_label(&screen);
+            lost_and_held += usize::from(assert_lost_and_held_do_not_touch(&screen));
+            assert_walls_are_whole(&screen, scene.picture.sides.len() - 1);
+        });
     }
     let totals = format!("{deliveries} deliveries, {wires} wires, {held} held");
     assert!(deliveries.min(wires) > reduced_in_debug_build(50) && held > 10, "{totals}");

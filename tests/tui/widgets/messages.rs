@@ -114,7 +114,7 @@ fn default_run_draws_and_numbers_every_message() {
 #[test]
 fn every_message_is_written_or_a_dot_or_counted_in_random_play() {
     let mut totals = [0; 3];
-    for seed in 0..scaled_case_count(3) {
+    for seed in crate::seeds(scaled_case_count(3)) {
         for size in [(80, 24), (100, 30), (120, 36)] {
             play_at_random(seed, size, |tui| {
                 for (total, part) in totals.iter_mut().zip(account_for_messages(tui)) {

@@ -88,7 +88,7 @@ fn indentation(line: &ExecutedLine) -> usize {
 
 #[test]
 fn no_line_of_code_that_must_have_run_is_shown_as_skipped() {
-    for seed in 0..scaled_case_count(40) {
+    for seed in crate::seeds(scaled_case_count(40)) {
         let mut state = State::new(&Setup::default()).unwrap();
         let mut schedule = Schedule::new(seed, Schedule::FAULTS);
         for _ in 0..400 {

@@ -177,7 +177,7 @@ fn check_where_arrows_start(tui: &Tui, first_step: u32) {
 #[test]
 fn every_arrow_starts_where_its_message_was_sent() {
     check_where_arrows_start(sandbox().press("> >").repeat("space", 6), 1);
-    for seed in 0..scaled_case_count(100) {
+    for seed in crate::seeds(scaled_case_count(100)) {
         let clusters = [Cluster::default(), Cluster::new_colocated(3, 2)];
         let mut run = Tui::sandbox(clusters[seed as usize % 2]).run_tree().clone();
         let mut schedule = Schedule::new(seed, Schedule::tolerated_kinds());
