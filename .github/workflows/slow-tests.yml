@@ -1,5 +1,6 @@
 # Runs the tests that are marked #[ignore] because they take minutes, and the others with all their
-# cases, of which a debug build takes only a sample.
+# cases, of which a debug build takes only a sample. Each run has other random cases. Also checks the
+# dependencies for security advisories, which can appear without any push.
 name: Slow tests
 
 on:
@@ -16,4 +17,15 @@ jobs:
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v5
-      - run: cargo test --release --locked --no-fail-fast -- --include-ignored
+      - uses: Swatinem/rust-cache@v2
+      # The log prints this command with its seed, so it can be copied to repeat a failure.
+      - run: SEED=${{ github.run_number }} cargo test --release --locked --no-fail-fast -- --include-ignored
+
+  advisories:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: EmbarkStudios/cargo-deny-action@v2
+        with:
+          command: check advisories
