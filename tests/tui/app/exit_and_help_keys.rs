@@ -221,10 +221,10 @@ fn q_in_the_help_returns_to_the_menu_below_it() {
 
 #[test]
 fn home_and_end_say_so_if_they_are_already_at_the_first_or_last_step() {
-    sandbox().press("> c L 0 end").shows("This is the latest step. Press >");
+    sandbox().press("> c L 0 end").shows("This is the last recorded step. Press >");
     sandbox().press("home").shows("This is the start of the run.");
     let mut stuck = sandbox_after("crash L0; crash L1");
-    stuck.press("> > end").shows("This is the latest step").does_not_show("Press >");
+    stuck.press("> > end").shows("This is the last recorded step").does_not_show("Press >");
     for mut lesson in [slide(1, 1), sample_page(1)] {
         lesson.press("home").shows("This is the first page.");
         lesson.press("end end").shows("This is the last page.");

@@ -256,3 +256,14 @@ fn speed_stays_when_another_run_takes_the_screen() {
         Tui::sandbox(Cluster::default()).press("t space + +").press(keys).press("+").shows("8×");
     }
 }
+
+#[test]
+fn autoplay_stops_at_the_end_of_a_demonstration_and_can_go_on_from_there() {
+    let mut tui = demonstration("t > > > home");
+    let end = tui.run_tree().length_including_steps_ahead();
+    tui.press("g").wait(5_000);
+    assert_eq!((tui.shows("last recorded step").step_number(), tui.save_count()), (end, 0));
+    tui.press("g").wait(1_000);
+    assert!(tui.step_number() > end);
+    tui.press("left space").does_not_show("last recorded step");
+}

@@ -63,9 +63,9 @@ pub(crate) enum InputError {
     // Moving through a run.
     #[error("This is the start of the run.")]
     AtFirstStep,
-    #[error("This is the latest step. Press <kbd>></kbd> to go on to the next milestone.")]
+    #[error("This is the last recorded step. Press <kbd>></kbd> to go on to the next milestone.")]
     AtLastRecordedStep,
-    #[error("This is the latest step, and no other follows on its own.")]
+    #[error("This is the last recorded step, and no other follows on its own.")]
     RunHasEnded,
     #[error("There is no step {step}: this branch ends at step {last}.")]
     NoSuchStep { step: u32, last: u32 },

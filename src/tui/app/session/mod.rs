@@ -125,16 +125,19 @@ impl Session {
         let scenario = Scenario::parse(file, text)?;
         let (title, run, error) = load_scenario(&scenario, file, text)?;
         let mut play = FreePlay::sandbox(title, run);
-        // Saving can't write to standard input. Nor should it suggest the file of a run that was
-        // cut short, which has the other actions.
-        if error.is_none() && file.strip_suffix(".ron").is_some() {
-            play.set_opened_from(file);
-        }
+        // Saving writes only `.ron` files. It doesn't suggest the file of a run that was cut short,
+        // which has the other actions.
+        let is_writable = error.is_none() && file.strip_suffix(".ron").is_some();
+        play.set_opened_from(is_writable.then_some(file));
         Ok((Self::loaded_from(&scenario, play), error))
     }
 
     /// Returns a session on `play`, whose run is that of `scenario`.
-    pub(super) fn loaded_from(scenario: &Scenario, play: FreePlay) -> Self {
+    pub(super) fn loaded_from(scenario: &Scenario, mut play: FreePlay) -> Self {
+        // An automatic save resumes as if it had never been closed.
+        if scenario.autosave.is_none() {
+            play.mark_end_of_recording();
+        }
         Self { opens_with_plot: !scenario.timetable.is_empty(), ..Self::from(play) }
     }
 

@@ -39,14 +39,15 @@ pub(crate) fn handle_move(
     play: &mut FreePlay,
     movement: Move,
 ) -> Result<Option<String>, InputError> {
-    let was_replaying = play.run().node_to_replay().is_some();
     let notice = make_move(play, movement)?;
-    // The next step would look like any other, although the presenter has never seen it.
-    let has_reached_end = was_replaying && play.run().node_to_replay().is_none();
-    if notice.is_none() && has_reached_end && play.is_named_by_user() {
-        return Ok(Some("This is the last recorded step.".to_owned()));
+    if notice.is_some() || !play.is_at_end_of_recording() {
+        return Ok(notice);
     }
-    Ok(notice)
+    if play.run().is_before_undone_change() {
+        let notice = "The replay ends here, before an undone change. <kbd>→</kbd> brings it back.";
+        return Ok(Some(notice.to_owned()));
+    }
+    Ok(Some(play.last_step_notice().to_string()))
 }
 
 fn make_move(play: &mut FreePlay, movement: Move) -> Result<Option<String>, InputError> {
@@ -68,8 +69,7 @@ fn make_move(play: &mut FreePlay, movement: Move) -> Result<Option<String>, Inpu
             play.seek(play.home_step());
         }
         Move::Last if play.run().steps_ahead() > 0 => play.navigate(RunTree::jump_to_end),
-        Move::Last if play.next_action().is_some() => return Err(InputError::AtLastRecordedStep),
-        Move::Last => return Err(InputError::RunHasEnded),
+        Move::Last => return Err(play.last_step_notice()),
         Move::NextMilestone => return go_to_next_milestone(play),
         Move::PreviousMilestone => return go_to_previous_milestone(play),
         Move::Reset => rewind_prepared_run(play),

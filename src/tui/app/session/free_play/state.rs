@@ -13,9 +13,8 @@ use super::unsafe_setting::UnsafeSetting;
 use super::visibility::Visibility;
 use crate::engine::narration::ViewOptions;
 use crate::engine::sim::{Action, CommandSubmissionMode, TimingSettings};
-use crate::engine::timeline::{Plan, RunTree};
+use crate::engine::timeline::{NodeId, Plan, RunTree};
 use crate::tui::app::input::InputError;
-use crate::tui::app::library::DEFAULT_RUN_TITLE;
 use crate::tui::scene::{
     MainContent, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_stall,
     main_content, reports_new_violation,
@@ -38,6 +37,8 @@ pub(crate) struct FreePlay {
     path: Option<String>,
     /// If the run was opened from a file, its [`RunTree::content_revision`] at that time.
     revision_in_file: Option<u64>,
+    /// Where a replay of the run ended when it was last read from or written to the user's file.
+    end_of_recording: Option<NodeId>,
     stepper: Stepper,
     visibility: Visibility,
     autoplay: Autoplay,
@@ -54,6 +55,7 @@ impl FreePlay {
             title: title.to_owned(),
             path: None,
             revision_in_file: None,
+            end_of_recording: None,
             stepper: Stepper::new(run, submission_mode),
             visibility,
             autoplay: Autoplay::default(),
@@ -99,11 +101,12 @@ impl FreePlay {
     pub(crate) fn set_written(&mut self, path: &str, title: String) {
         self.path = Some(path.to_owned());
         self.title = title;
+        self.mark_end_of_recording();
     }
 
-    /// Records that the run has just been read from the user's file `path`.
-    pub(crate) fn set_opened_from(&mut self, path: &str) {
-        self.path = Some(path.to_owned());
+    /// Records that the run has just been read from the user's file. Saving suggests `path`.
+    pub(crate) fn set_opened_from(&mut self, path: Option<&str>) {
+        self.path = path.map(str::to_owned);
         self.revision_in_file = Some(self.run().content_revision());
     }
 
@@ -112,9 +115,23 @@ impl FreePlay {
         self.revision_in_file == Some(self.run().content_revision())
     }
 
-    /// Returns `true` for a sandbox run to which the user has given a file or a title.
-    pub(super) fn is_named_by_user(&self) -> bool {
-        !self.is_experiment() && (self.path.is_some() || self.title != DEFAULT_RUN_TITLE)
+    pub(crate) fn mark_end_of_recording(&mut self) {
+        self.end_of_recording = Some(self.run().with_only_replayed_steps_ahead().branch_end());
+    }
+
+    /// Returns `true` on the last step that a saved run replays. The next one would look like any
+    /// other, although the presenter has never seen it.
+    pub(super) fn is_at_end_of_recording(&self) -> bool {
+        let run = self.run();
+        self.end_of_recording == Some(run.current_node_id()) && run.node_to_replay().is_none()
+    }
+
+    /// Returns what to say on the last recorded step, depending on whether the run can go on.
+    pub(super) const fn last_step_notice(&self) -> InputError {
+        match self.next_action() {
+            Some(_) => InputError::AtLastRecordedStep,
+            None => InputError::RunHasEnded,
+        }
     }
 
     pub(crate) const fn view(&self) -> &ViewOptions {
@@ -296,7 +313,8 @@ impl FreePlay {
     }
 
     /// Takes the steps of autoplay that fall due within `elapsed`, which is already scaled by the
-    /// speed. Pauses at a step that has a caption or violates an invariant.
+    /// speed. Pauses at a step that has a caption or violates an invariant, and at the end of a
+    /// saved run.
     pub(crate) fn tick(&mut self, elapsed: Duration) -> Result<(), InputError> {
         if !self.is_playing() {
             return Ok(());
@@ -308,6 +326,10 @@ impl FreePlay {
                 return Ok(());
             };
             let result = self.take_next_step();
+            if result.is_ok() && self.is_at_end_of_recording() {
+                self.pause();
+                return Err(self.last_step_notice());
+            }
             if result.is_err()
                 || self.run().caption().is_some()
                 || reports_new_violation(&self.scene_input())
