@@ -296,7 +296,7 @@ fn must_propose_is_said_only_of_commands_that_the_leader_did_not_already_want() 
         ("propose L1 1 A;", "L1 wins. It must propose B, because A0 reported ⟨0.0, 2, B⟩."),
         (
             "propose L1 1 A; propose L1 2 B;",
-            "L1 wins. Phase 1 reported A for slot 1 and B for slot 2, as L1 wanted.",
+            "L1 wins. It keeps A for slot 1 and B for slot 2, as reported.",
         ),
     ] {
         let script = format!(

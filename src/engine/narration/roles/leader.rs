@@ -495,13 +495,16 @@ impl LeaderStepNarrator<'_> {
                 "{id} wins. Phase 1 reported {name}, which {id} already meant to propose."
             );
         }
-        let (opening, ending) = match takeover.forced_and_new_to_leader().next() {
-            Some(_) => ("It must propose", ", as reported".to_owned()),
-            None => ("Phase 1 reported", format!(", as {id} wanted")),
+        // Don't list these as all that phase 1 reported. It may also report votes for the slots of
+        // another configuration, which has yet to adopt the ballot.
+        let verb = match takeover.forced_and_new_to_leader().next() {
+            Some(_) => "must propose",
+            None => "keeps",
         };
         let wordings = view.proposal_lists_longest_first(&takeover.forced_slots_and_commands());
-        let sentences = wordings
-            .flat_map(|list| [&ending, ""].map(|end| format!("{id} wins. {opening} {list}{end}.")));
+        let sentences = wordings.flat_map(|list| {
+            [", as reported", ""].map(|end| format!("{id} wins. It {verb} {list}{end}."))
+        });
         first_fitting_narration(sentences)
     }
 
