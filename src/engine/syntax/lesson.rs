@@ -205,8 +205,7 @@ impl Lesson {
     fn check_exercise_titles(&self) -> Result<(), FieldError> {
         let mut titles = BTreeSet::new();
         for (index, page) in self.pages.iter().enumerate() {
-            let is_exercise = page.task().is_some() || page.question().is_some();
-            if is_exercise && !titles.insert(page.title.as_str()) {
+            if page.is_exercise() && !titles.insert(page.title.as_str()) {
                 let message =
                     "an earlier question or task has this title, under which the work is saved";
                 return Err(Self::page_field_path(index).join_field("title").error(message));
@@ -265,9 +264,7 @@ impl Lesson {
     /// and tasks. A lecture has none, because its questions are for the whole class.
     pub fn exercises(&self) -> impl Iterator<Item = (usize, &Page)> {
         let is_lecture = self.track == Some(LessonTrack::Lecture);
-        self.shown_pages()
-            .filter(move |_| !is_lecture)
-            .filter(|(_, page)| page.question().is_some() || page.task().is_some())
+        self.shown_pages().filter(move |_| !is_lecture).filter(|(_, page)| page.is_exercise())
     }
 
     /// Returns the index of the *parent* of page `index`, which supplies its starting state.

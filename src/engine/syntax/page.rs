@@ -59,7 +59,8 @@ pub struct Page {
     #[serde(default)]
     pub hides_last_step: bool,
     /// Whether a question keeps the marks that could otherwise give its answer away: what is
-    /// chosen, which leader is outdated, and which replies are rejections.
+    /// chosen, which leader is outdated, which replies are rejections, and which side of a
+    /// partition has a quorum.
     #[serde(default)]
     pub keeps_marks: bool,
 
@@ -87,6 +88,11 @@ impl Page {
     /// Returns `true` if the page is listed in the FAQ.
     pub fn is_faq_entry(&self) -> bool {
         self.faq.is_some()
+    }
+
+    /// Returns `true` if the page has a question or a task.
+    pub fn is_exercise(&self) -> bool {
+        self.question().is_some() || self.task().is_some()
     }
 
     /// Returns the page's question, if it asks one.

@@ -330,7 +330,7 @@ pub enum Prominence {
     Merged,
 }
 
-/// A wire that leads from a sender to its receivers.
+/// The wires of some messages, which are drawn together or not at all.
 pub struct WireView<'a> {
     /// What it is for.
     pub kind: WireKind,

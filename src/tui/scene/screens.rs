@@ -158,8 +158,7 @@ impl<'a> Scene<'a> {
                 PagePanel::Sequence | PagePanel::Costs => {}
             }
         }
-        let page = frame.page_spec();
-        self.picture.is_on_exercise_page = page.question().is_some() || page.task().is_some();
+        self.picture.is_on_exercise_page = frame.page_spec().is_exercise();
         for run in frame.runs_for_layout.iter() {
             // These pictures only serve to size the boxes. Build them as the sandbox would, so that
             // they don't change as the user steps through the page.

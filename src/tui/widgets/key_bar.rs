@@ -91,14 +91,10 @@ pub(super) fn hint_line(hint: &KeyHint) -> Line<'static> {
 fn draw_hints(hints: &[KeyHint], gap: u16, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let areas = clipped_column_areas(hints.iter().map(hint_width), gap, area);
     for (hint, area) in hints.iter().zip(areas) {
-        draw_hint(hint, area, buf, clicks);
-    }
-}
-
-fn draw_hint(hint: &KeyHint, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    hint_line(hint).render(area, buf);
-    if let Some(key) = hint.key_sent_on_click() {
-        clicks.push((area, ClickTarget::Key(key)));
+        hint_line(hint).render(area, buf);
+        if let Some(key) = hint.key_sent_on_click() {
+            clicks.push((area, ClickTarget::Key(key)));
+        }
     }
 }
 

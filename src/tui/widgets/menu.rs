@@ -117,7 +117,7 @@ fn draw_details(overlay: &Overlay, area: Rect, buf: &mut Buffer) -> Rect {
     let Overlay::Picker(picker) = overlay else {
         return area;
     };
-    if picker.entries().iter().all(|entry| entry.detail.is_empty()) {
+    if picker.permanent_entries().iter().all(|entry| entry.detail.is_empty()) {
         return area;
     }
     let [list_area, detail_area] = Layout::horizontal([Fill(3), Fill(2)]).spacing(1).areas(area);

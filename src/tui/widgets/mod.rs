@@ -94,7 +94,7 @@ impl OverlayPlace {
     /// Returns the place of the open overlay, if there is one.
     fn of(app: &App) -> Option<Self> {
         let is_long = |picker: &Picker| {
-            picker.is_paged() || picker.entries().iter().any(PickerEntry::is_folder)
+            picker.is_paged() || picker.permanent_entries().iter().any(PickerEntry::is_folder)
         };
         Some(match app.overlay()? {
             Overlay::Help(_) => Self::FullScreen,

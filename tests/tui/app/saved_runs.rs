@@ -193,7 +193,8 @@ fn prepared_runs_are_listed_as_experiments_despite_their_captions() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.press(">").enter("C", "mine").press("! enter B end F space q q q").click_on("Saved runs");
     let Some(Overlay::Picker(list)) = tui.app.overlay() else { panic!("{}", tui.text()) };
-    let groups: Vec<_> = list.entries().iter().map(|entry| entry.group.as_str()).collect();
+    let groups: Vec<_> =
+        list.permanent_entries().iter().map(|entry| entry.group.as_str()).collect();
     assert_eq!(groups, ["With captions", "Experiments", "Experiments"]);
 }
 

@@ -195,12 +195,8 @@ impl Picker {
         self
     }
 
-    /// Returns all entries, whether or not they match the filter.
-    pub fn entries(&self) -> &[PickerEntry] {
-        &self.entries
-    }
-
-    /// Returns [`Self::entries`] without the one that is made from the typed text, if any.
+    /// Returns all entries, whether or not they match the filter, except one that is made from the
+    /// typed text.
     pub fn permanent_entries(&self) -> &[PickerEntry] {
         match self.filter {
             Some(_) => &self.entries[..self.documents.len()],

@@ -360,7 +360,6 @@ impl MessageLabel<'_> {
     fn text(self, wording: Wording) -> String {
         let Envelope { from, to, .. } = self.message.envelope;
         let contents = self.contents_text(wording.contents);
-        let note = self.note().filter(|_| wording.has_note);
         let body = match wording.ends {
             NamedEnds::Both => format!("{from}→{to} {contents}"),
             NamedEnds::Sender => format!("{from} {contents}"),
@@ -375,7 +374,7 @@ impl MessageLabel<'_> {
         if self.message.copies > 1 {
             text += &format!(" ×{}", self.message.copies);
         }
-        text.extend(note);
+        text.extend(self.note().filter(|_| wording.has_note));
         text
     }
 

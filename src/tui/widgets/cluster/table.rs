@@ -39,7 +39,7 @@ const MIN_CELL_WIDTH: u16 = 26;
 const MIN_WIDTH_FOR_WIDE_FORMAT: u16 = 70;
 /// Fits a message with its ballot, slot and command, and a few dots.
 const MESSAGE_WIDTH: u16 = 18;
-/// Fits the last pvalue of a list: `[…⟨0.0,2,B⟩]`.
+/// Fits the last pvalue of a list: `[⟨0.0,1,A⟩]`, or `+1⟨0.0,2,B⟩` if there are more.
 const MIN_LIST_WIDTH: u16 = 12;
 /// In a narrow cell, the messages leave this much room for the name and the ballot.
 const NAME_AND_BALLOT_WIDTH: u16 = 13;

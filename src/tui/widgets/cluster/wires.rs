@@ -39,7 +39,7 @@ impl Wire {
         self.areas().any(|area| other.areas().any(|other_area| area.intersects(other_area)))
     }
 
-    /// Draws `wires`, with junctions where the branches of a broadcast meet.
+    /// Draws `wires`, with junctions where they meet.
     pub(super) fn draw_all(wires: &[Self], buf: &mut Buffer) {
         let mut junctions: BTreeMap<Position, Borders> = BTreeMap::new();
         for Self { route, kind, style } in wires {
