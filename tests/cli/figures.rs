@@ -152,11 +152,15 @@ fn plot_marks_a_reconfiguration() {
 #[test]
 fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
     let directory = tempfile::tempdir().unwrap();
+    let latency = r#"Lesson(format: 1, id: "latency", title: "L", pages: [Page(title: "T", timed: (
+        plot: latency, parts: [(say: "S", timetable: ["at 2s: slow A2", "at 4s: crash A0", "at 6s"])],
+    ))])"#;
+    std::fs::write(directory.path().join("latency.ron"), latency).unwrap();
     for (page, step, texts) in sample_in_debug_build([
         ("slides/29", "7", &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..]),
-        ("costs/4", "3", &["Latency", "6 s: A3 is slow", "12 s: A0 crashes"]),
-        ("dueling-leaders/12", "3", &["0 s: timeout 100 ms", "7 s: adaptive back-off"]),
-        ("garbage-collection/7", "1", &["14 s: set garbage_collection true"]),
+        ("latency.ron/1", "0", &["Latency", "2 s: A2 is slow", "4 s: A0 crashes"]),
+        ("dueling-leaders/9", "1", &["0 s: timeout 100 ms", "7 s: adaptive back-off"]),
+        ("garbage-collection/7", "1", &["18 s: set garbage_collection true"]),
     ]) {
         for view in ["cluster", "screen"] {
             let arguments = ["export", page, "--step", step, "--view", view, "--format", "text"];

@@ -64,7 +64,10 @@ fn completion_scripts_cover_subcommands_and_options() {
 #[test]
 fn list_of_lessons_has_the_titles_and_groups_of_the_menu_in_80_columns() {
     let list = paxoscope(tempfile::tempdir().unwrap().path(), &["lesson"]).out;
-    assert!(list.contains("Why computers need to agree\nMain course\n  roles "), "{list}");
-    assert_eq!(list.matches("Main course").count(), 1);
+    assert!(
+        list.contains("Why computers need to agree\nMain course, part 1: the protocol\n  roles "),
+        "{list}"
+    );
+    assert_eq!(list.matches("Main course").count(), 4);
     assert!(list.lines().all(|line| line.len() <= 80), "{list}");
 }

@@ -35,7 +35,7 @@ fn every_line_of_pseudocode_links_to_a_page_of_a_course_or_implementation_lesson
     let is_heading = |text| LISTINGS.iter().any(|listing| listing.title == Some(text));
     let has_valid_link = |line: &LinkedCodeLine| {
         let track = line.page.and_then(|(lesson, _)| lesson.track);
-        matches!(track, Some(LessonTrack::Course | LessonTrack::Implement))
+        matches!(track, Some(LessonTrack::Course(_) | LessonTrack::Implement))
     };
     let mut broken = pseudocode_with_lesson_links(&ProtocolOptions::default());
     broken.retain(|line| !is_heading(line.text) && !has_valid_link(line));
@@ -157,7 +157,7 @@ fn yes_or_no_question_has_two_yes_choices_and_two_no_choices() {
 #[test]
 fn main_course_and_pseudocode_tour_have_an_exercise_every_ten_frames() {
     let needs_exercises = |lesson: &Lesson| {
-        lesson.track == Some(LessonTrack::Course) || lesson.id == "pseudocode-tour"
+        matches!(lesson.track, Some(LessonTrack::Course(_))) || lesson.id == "pseudocode-tour"
     };
     for lesson in built_in_lessons().iter().filter(|lesson| needs_exercises(lesson)) {
         let frames = lesson_frames(lesson).unwrap();

@@ -73,7 +73,6 @@ fn promise_rules_out_lower_ballots() {
         ("acceptors", "A late p2a", "[(0.0, 1, B), (0.1, 1, A)]"),
         ("leader-election", "Quorum intersection", "A"),
         ("safety", "Step 2: the promise", "A"),
-        ("acceptors", "The acceptor's code", "[(0.0, 1, B), (0.1, 1, A)]"),
         ("dueling-leaders", "Progress depends on timing", "A"),
         ("colocated-roles", "Ask your own acceptor", "[(0.0, 1, A), (0.1, 1, B)]"),
         (
@@ -117,8 +116,6 @@ fn leader_that_saves_its_ballot_does_not_reuse_it() {
 
 #[test]
 fn acceptor_recovers_only_what_is_in_stable_storage() {
-    let title = "The same attack, with the votes on disk";
-    assert_changes_outcome("stable-storage", title, "bugs +forget_accepted", "[(1, Bob)]");
     for (option, outcome) in [("bugs +forget_accepted", "[]"), ("bugs +forget_ballot", "0")] {
         assert_changes_outcome("stable-storage", "A power failure", option, outcome);
     }
@@ -128,7 +125,8 @@ fn acceptor_recovers_only_what_is_in_stable_storage() {
 /// but ignoring the reported pvalues has the same effect on the proposal.
 #[test]
 fn phase_1_of_a_new_configuration_finds_a_chosen_command() {
-    let (title, outcome) = ("Try the same trick again", "[(1, cfg), (2, X), (3, Y), (4, W)]");
+    let (title, outcome) =
+        ("A majority of the new acceptors", "[(1, cfg), (2, X), (3, Y), (4, W)]");
     assert_changes_outcome("reconfiguration", title, "bugs +ignore_pvalues", outcome);
 }
 
@@ -137,8 +135,7 @@ fn duel_goes_on_only_if_a_preempted_leader_retries_at_once() {
     let id = "dueling-leaders";
     let errors = errors_after_change(id, "Keep both buyers waiting", "on_preempted wait");
     assert!(errors.contains("p1a"), "{errors}");
-    let errors = errors_after_change(id, "Can you restart the duel?", "on_preempted rescout");
-    assert!(errors.contains("must be unreachable"), "{errors}");
+    assert_changes_outcome(id, "What would end the duel?", "on_preempted rescout", "3.0");
 }
 
 #[test]
@@ -157,8 +154,8 @@ fn page_ends_differently_without_its_rule() {
         ("lost-message", "Ann asks again", "bugs +no_dedup", "[]"),
         ("lost-message", "Ann's ticket, at last", "duplicate_request propose", "[Ann]"),
         ("stable-storage", "A replica forgets its log", "bugs +overwrite_proposal", "[(1, Cleo)]"),
-        ("costs", "What an acceptor must keep", "state_reduction false", "[(0.0, 1, Ann), (1.0, 1, Ann), (0.0, 2, Bob)]"),
-        ("reconfiguration", "Growing from three to five", "bugs +old_quorum_size", "[]"),
+        ("acceptors", "An early p2a", "p2a at_least", "[(0.0, 1, B), (0.1, 1, A)]"),
+        ("review", "There and back", "bugs +old_quorum_size", "6"),
         ("review", "A replica catches up", "bugs +no_dedup", "[k = aba]"),
         ("pseudocode-tour", "Replica: a retry", "duplicate_request propose", "[(2, A), (3, A)]"),
         ("pseudocode-tour", "Acceptor: a p2a", "p2a at_least", "[(0.1, 1, B)]"),

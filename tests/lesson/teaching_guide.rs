@@ -1,6 +1,7 @@
 //! The tables in `docs/teaching.md` match the built-in lessons. There is one table per track, which
-//! is a group of lessons such as the main course.
+//! is a group of lessons such as a part of the main course.
 
+use itertools::Itertools;
 use paxoscope::engine::syntax::{Lesson, LessonTrack};
 use paxoscope::lesson::built_in_lessons;
 
@@ -27,12 +28,17 @@ fn lessons_in_track(track: LessonTrack) -> impl Iterator<Item = &'static Lesson>
 #[test]
 fn guide_lists_every_track() {
     let guide = std::fs::read_to_string("docs/teaching.md").unwrap();
-    for track in
-        [LessonTrack::Course, LessonTrack::Intro, LessonTrack::Implement, LessonTrack::Further]
-    {
+    let tracks = built_in_lessons().iter().filter_map(|lesson| lesson.track).dedup();
+    let mut course_minutes = 0;
+    for track in tracks.filter(|&track| track != LessonTrack::Lecture) {
         let table: String = lessons_in_track(track).map(table_row).collect();
         assert!(guide.contains(&table), "docs/teaching.md should have this table:\n\n{table}");
+        if let LessonTrack::Course(_) = track {
+            let minutes: u16 = lessons_in_track(track).map(|lesson| lesson.minutes).sum();
+            let heading = format!("### {} ({minutes} minutes)", track.heading());
+            assert!(guide.contains(&heading) && minutes <= 90, "{heading}");
+            course_minutes += minutes;
+        }
     }
-    let minutes: u16 = lessons_in_track(LessonTrack::Course).map(|lesson| lesson.minutes).sum();
-    assert!(guide.contains(&format!("The main course takes {minutes} minutes")));
+    assert!(guide.contains(&format!("The main course takes {course_minutes} minutes")));
 }

@@ -566,8 +566,8 @@ fn primary_button_makes_progress_but_never_chooses_for_the_user() {
     for (link, keys, label) in [
         ("#fixture/2", "esc", "tap a message"),
         ("#lost-message/3", "esc", "resend"),
-        ("#stable-storage/5", "esc", "your move"),
-        ("#stable-storage/5", "c", "cancel"),
+        ("#stable-storage/4", "esc", "your move"),
+        ("#stable-storage/4", "c", "cancel"),
         ("#sandbox", "!", "close"),
         ("#sandbox", "g", "pause"),
         ("#sandbox", "c L 0 c L 1 > > >", "restart"),
@@ -636,8 +636,8 @@ fn phone_changes_an_option_in_both_directions() {
 fn phone_revisits_a_page_that_the_result_lists_without_a_number_key() {
     let mut phone = Browser::default().open("#review").on_phone();
     phone.press("end");
-    phone.tap("Two crashes");
-    assert_eq!(phone.response.screen.title.as_deref(), Some("Two crashes"));
+    phone.tap("There and back");
+    assert_eq!(phone.response.screen.title.as_deref(), Some("There and back"));
 }
 
 #[test]

@@ -107,12 +107,42 @@ pub enum LessonTrack {
     Lecture,
     /// The introduction for beginners.
     Intro,
-    /// The main course, which uses the same notation as the built-in lecture slides.
-    Course,
+    /// A part of the main course, which uses the same notation as the built-in lecture slides.
+    Course(CoursePart),
     /// Lessons for implementers.
     Implement,
     /// Topics beyond the lecture.
     Further,
+}
+
+/// A part of the main course, short enough for one sitting.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum CoursePart {
+    /// The roles and the two phases.
+    Protocol,
+    /// Why a chosen command stays chosen.
+    Safety,
+    /// Gaps, duels and crashes.
+    Failures,
+    /// Costs, reconfiguration and the review.
+    Practice,
+}
+
+impl LessonTrack {
+    /// Returns the heading under which the track's lessons are listed.
+    pub const fn heading(self) -> &'static str {
+        match self {
+            Self::Lecture => "In class",
+            Self::Intro => "For complete beginners",
+            Self::Course(CoursePart::Protocol) => "Main course, part 1: the protocol",
+            Self::Course(CoursePart::Safety) => "Main course, part 2: safety",
+            Self::Course(CoursePart::Failures) => "Main course, part 3: delays and crashes",
+            Self::Course(CoursePart::Practice) => "Main course, part 4: Paxos in practice",
+            Self::Implement => "For implementers",
+            Self::Further => "Going further",
+        }
+    }
 }
 
 /// Returns `true` if the RON document `text` starts with `Lesson` or a misspelling of it.

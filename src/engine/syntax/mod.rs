@@ -32,7 +32,7 @@ pub use error::{
     ActionError, FileError, TextPosition, did_you_mean, escape_unprintable, is_unprintable,
     suggestion_suffix,
 };
-pub use lesson::{Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
+pub use lesson::{CoursePart, Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
 pub use markdown::{
     Paragraph, SpanStyle, StyledSpan, escape_markdown, parse_markdown, strip_markdown,
 };

@@ -110,14 +110,7 @@ impl ContentLibrary {
     /// Returns the heading under which `lesson` is listed.
     pub fn lesson_group(&self, lesson: &Arc<Lesson>) -> &'static str {
         let is_custom = self.custom_lessons.iter().any(|custom| Arc::ptr_eq(custom, lesson));
-        match lesson.track.filter(|_| !is_custom) {
-            None => "From your lecturer",
-            Some(LessonTrack::Lecture) => "In class",
-            Some(LessonTrack::Course) => "Main course",
-            Some(LessonTrack::Intro) => "For complete beginners",
-            Some(LessonTrack::Implement) => "For implementers",
-            Some(LessonTrack::Further) => "Going further",
-        }
+        lesson.track.filter(|_| !is_custom).map_or("From your lecturer", LessonTrack::heading)
     }
 
     /// Returns the lesson with the id `id`.

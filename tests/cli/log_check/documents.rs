@@ -14,7 +14,7 @@ fn every_rule_refers_to_a_course_or_implementation_lesson() {
         let lesson = built_in_lessons().iter().find(|lesson| lesson.id == id);
         let track = lesson.and_then(|lesson| lesson.track);
         assert!(
-            matches!(track, Some(LessonTrack::Course | LessonTrack::Implement)),
+            matches!(track, Some(LessonTrack::Course(_) | LessonTrack::Implement)),
             "{rule:?} refers to {id}, whose track is {track:?}"
         );
     }

@@ -496,6 +496,7 @@ fn home_screen_offers_start_to_a_new_user_and_continue_to_a_returning_user() {
 #[test]
 fn continue_opens_the_next_lesson_only_once_the_current_lesson_is_done() {
     let mut tui = Tui::lesson(&lesson("roles"));
+    tui.press_until(">", 9, |tui| tui.frame().is_awaiting_answer());
     tui.press("1 end q space").shows("Roles and messages: not done");
     tui.press("home");
     while !tui.frame().shows_student_result() {

@@ -109,7 +109,7 @@ fn refused_vote_stalls_the_log_and_is_not_asked_for_again() {
 #[test]
 fn experiment_on_an_open_question_does_not_explain_its_stall() {
     let mut tui = Tui::lesson(&lesson("dueling-leaders"));
-    tui.enter("j", "8").apply("put k v").repeat(">", 8);
+    tui.enter("j", "A leader on each side").apply("put k v").repeat(">", 8);
     tui.shows("Nothing is left to do").does_not_show("cut off");
 }
 

@@ -49,8 +49,8 @@ fn playing_in_timed_mode_plots_throughput() {
 
 #[test]
 fn timed_mode_plots_throughput_in_the_costs_panel_of_a_lesson() {
-    let mut tui = Tui::lesson(&lesson("costs"));
-    tui.enter("j", "Were the acceptors slow").repeat("tab", 5);
+    let mut tui = Tui::lesson(&lesson("roles"));
+    tui.enter("j", "Somebody has to pick").repeat("tab", 5);
     tui.shows("[t] plots throughput");
     play_for_seconds(tui.press("t g"), 3).shows("Median latency");
     tui.press("esc").does_not_show("Median latency");

@@ -459,3 +459,10 @@ fn digits_of_a_task_look_like_keys_and_a_replaced_proposal_keeps_its_colors() {
     let bobs_color = cell_at(&tui, "Bob⟩").fg;
     assert_eq!(cell_at(tui.press("3 2"), "Bob → Ann").fg, bobs_color);
 }
+
+#[test]
+fn narration_of_a_takeover_does_not_pass_off_a_part_as_the_whole() {
+    let mut tui = Tui::lesson(&lesson("reconfiguration"));
+    tui.enter("j", "Elect L1 so that it misses Z").press("1 1 2 2");
+    tui.shows("It keeps cfg").does_not_show("Phase 1 reported");
+}

@@ -345,7 +345,10 @@ fn open_question_reveals_no_rejection_chosen_command_or_color_of_a_hidden_ballot
             tui.app.seek(index);
             let screen = DrawnScreen::of(&tui);
             let is_marked = |(_, area)| screen.text_in(area).contains('✗');
-            assert!(!screen.labels().any(is_marked), "{screen}");
+            assert!(
+                question.page_spec().keeps_marks || !screen.labels().any(is_marked),
+                "{screen}"
+            );
             let header = screen.text_in(screen.buf.area.rows().next().unwrap());
             assert!(
                 question.page_spec().keeps_marks || !header.contains(": A is chosen"),

@@ -92,13 +92,17 @@ fn box_shows_a_pvalue_even_if_its_command_name_has_to_be_shortened() {
 
 #[test]
 fn vote_grid_and_header_are_about_the_slot_of_the_task() {
-    let mut tui = page("proposals", "Get B chosen in four deliveries");
-    tui.shows("Slot 2: accepted by").shows("no votes yet").does_not_show("slot 1: A is chosen");
+    let mut tui = page("roles", "Serve Bob in eight deliveries");
+    tui.shows("Slot 2: accepted by").shows("no votes yet").does_not_show("slot 1: Ann is chosen");
     tui.press_until("page-down", 9, |tui| !tui.is_in_task());
-    tui.shows("Slot 2: accepted by").shows("slot 2: B is chosen");
+    tui.shows("Slot 2: accepted by").shows("slot 2: Bob is chosen");
 
     // This task's goal names no slot, and the solution's slot would give it away.
-    let mut tui = page("costs", "Is the repeated work needed?");
+    let mut tui = Tui::pages(
+        r#"Page(title: "T", say: "S", shows: ["L0.active", "acceptors.accepted"],
+            setup: ["propose L0 1 A; propose L0 2 B; elect L0; phase1 L0 A0 A1 A2; phase2 L0 2 A0"],
+            kind: Task(goal: SlotOut("R0", 2), solution: ["phase2 L0 1 A0 A1", "deliver L0>R0"]))"#,
+    );
     tui.does_not_show("Slot 1: accepted by").press("1").shows("Slot 1: accepted by");
 }
 
