@@ -119,8 +119,8 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
         }
     };
     // Regression seeds, for wrong verdicts about a bug that counts a reply twice, leaders that only
-    // look idle, and a reconfiguration that its last votes complete.
-    let regression_seeds = [39_452, 47_257, 73_066, 424, 42_743, 54_442];
+    // look idle, a reconfiguration that its last votes complete, and one that is only requested.
+    let regression_seeds = [39_452, 47_257, 73_066, 424, 42_743, 54_442, 1_001_885];
     let counts =
         crate::seeds(crate::scaled_case_count(2_000)).chain(regression_seeds).map(check).counts();
     println!("{counts:?}");

@@ -162,7 +162,15 @@ fn check_leader(futures: &PossibleFutures<'_>, leader: &Leader) -> Result<(), Ne
         .unwrap_or(Err(NewCommandBlocker::NoReplica(leader.id)))?;
     futures
         .undecided_proposals(leader)
-        .try_for_each(|pvalue| check_proposal(futures, leader, pvalue))
+        .try_for_each(|pvalue| check_proposal(futures, leader, pvalue))?;
+    // A switch to acceptors that are down may be decided ahead of the new command.
+    for configuration in futures.requested_configurations() {
+        let votes = world.tally_reachable_acceptors(leader.id, configuration, Phase::Two);
+        if !votes.is_reached() {
+            return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::Two, votes));
+        }
+    }
+    Ok(())
 }
 
 /// Checks that `replica` can catch up with the log, and reaches a client.

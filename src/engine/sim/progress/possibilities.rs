@@ -42,6 +42,18 @@ impl<'a> PossibleFutures<'a> {
         Self { world, history, clock, slot_out: replica.slot_out, configurations }
     }
 
+    /// Returns the configurations that clients have asked for, and that no replica has installed
+    /// yet. Their slots are not known, so only their acceptors are meaningful.
+    pub(super) fn requested_configurations(&self) -> impl Iterator<Item = Configuration> {
+        let replica = self.world.most_advanced_replica();
+        let pending = self.world.clients().iter().flat_map(|client| &client.state.pending);
+        pending
+            .filter(|&&command| replica.earlier_slot_deciding(self.slot_out, command).is_none())
+            .filter_map(|&command| {
+                self.world.context().configuration_installed_by(self.slot_out, command)
+            })
+    }
+
     pub(super) fn loss_percent(&self) -> u8 {
         self.clock.map_or(0, |clock| clock.settings().loss_percent)
     }
