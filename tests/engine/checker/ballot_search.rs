@@ -429,14 +429,17 @@ fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
         let mut lines = take_random_steps(&mut start, rng.next_below(20), rng);
         lines.extend(begin_outage(&mut start, rng));
         let mut end = start.clone();
-        take_random_steps(&mut end, 8, rng);
+        let steps = take_random_steps(&mut end, 8, rng);
+        // The checker assumes that proposals come from replicas, which `propose` bypasses.
+        let bypasses_outage =
+            !start.world.replicas()[0].up && steps.iter().any(|line| line.starts_with("propose"));
         // A goal that is reached during the outage must not get `NoDuringOutages`.
         let outages_in = |state: &State| {
             let world = &state.world;
             let down = world.cluster().processes().filter(|process| !world.is_up(*process));
             (down.collect::<Vec<_>>(), world.partition().cloned())
         };
-        if outages_in(&end) == outages_in(&start) {
+        if outages_in(&end) == outages_in(&start) && !bypasses_outage {
             for goal in goals_reached_in(&end, &start) {
                 let verdict = ReachabilityCheck::new(&start, &goal).run_to_completion();
                 let is_blamed = matches!(verdict, Verdict::NoDuringOutages(_));

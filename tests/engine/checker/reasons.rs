@@ -408,7 +408,7 @@ fn every_statement_of_a_reason_is_true_of_the_state() {
         }
     }
     println!("{kinds:?}");
-    assert_eq!(kinds.len(), 12, "some reason was never given: {kinds:?}");
+    crate::assert_default_seeds_cover(kinds.len() == 12, &kinds);
 }
 
 #[test]
@@ -479,7 +479,10 @@ fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max
     println!("initial state: {initial:?}\nrandom runs: {later:?}");
     assert!(100 * initial.built >= 95 * initial.yes);
     for outcomes in [initial, later] {
-        assert!(outcomes.yes > 0 && outcomes.no > outcomes.inconclusive, "{outcomes:?}");
+        crate::assert_default_seeds_cover(
+            outcomes.yes > 0 && outcomes.no > outcomes.inconclusive,
+            &outcomes,
+        );
         assert!(100 * outcomes.explained >= 95 * outcomes.no, "{outcomes:?}");
     }
 }

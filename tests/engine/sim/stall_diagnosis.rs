@@ -10,8 +10,8 @@ use paxoscope::engine::protocol::{
 };
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
-    Action, AwaitedReply, BackOff, CommandSubmissionMode, Machine, Partition, Progress, Setup,
-    Simulation, State, TimingSettings, WaitCause, WaitForReply, World,
+    Action, AwaitedReply, BackOff, CommandSubmissionMode, Machine, NewCommandBlocker, Partition,
+    Progress, Setup, Simulation, State, TimingSettings, WaitCause, WaitForReply, World,
 };
 use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::{RunTree, TimedRun, suggested_action};
@@ -252,7 +252,13 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     // After a lasting wait, service must not resume. After any other wait it must, unless the
     // continued stall has an explanation.
     run.run_until_just_before(now + Duration::from_secs(40)).unwrap();
-    let has_resumed = response_count(&run.state().world) > before;
+    let has_resumed = match (kind, wait.waiter, wait.awaited) {
+        // A client that can't send may still get the response to an older command.
+        (Some(_), ProcessId::Client(id), AwaitedReply::Response(command)) => {
+            run.state().world.client(id).unwrap().state.responses.contains_key(&command)
+        }
+        _ => response_count(&run.state().world) > before,
+    };
     let later = run.clock().diagnose_stall(&run.state().world, now + Duration::from_secs(40));
     let is_explained = later.is_some_and(|wait| wait.needs_intervention())
         || Progress::of(run.state(), Some(run.clock())) != Progress::CanDecide;
@@ -292,7 +298,13 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
     }
     println!("seed {seed}: {}", untimed_stall_reason(run.state()).unwrap());
     // The schedule submits no command to a stuck cluster, so there may be no waiting process.
-    let is_stuck = Progress::of(run.state(), None).is_stuck();
+    // It also ends at a slot that a commander has given up on, which is then the stated reason.
+    let progress = Progress::of(run.state(), None);
+    let stalled_slot = progress.structural_blocker().and_then(NewCommandBlocker::stalled_slot);
+    if let Some(slot) = stalled_slot {
+        assert_eq!(run.history().decided_commands_in_slot(slot).count(), 0);
+    }
+    let is_stuck = progress.is_stuck() || stalled_slot.is_some();
     if is_stuck && !WaitForReply::find(world).is_some_and(|wait| wait.needs_intervention()) {
         return None;
     }
@@ -302,7 +314,7 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
 fn check_diagnoses(runs: u64, check: fn(u64) -> Option<&'static str>) {
     let kinds: BTreeSet<_> = crate::seeds(runs).filter_map(check).collect();
     for kind in ["response", "decision", "promises", "votes"] {
-        assert!(kinds.contains(kind), "{kinds:?}");
+        crate::assert_default_seeds_cover(kinds.contains(kind), &kinds);
     }
 }
 

@@ -145,7 +145,7 @@ fn only_a_key_that_says_so_reveals_anything_and_the_result_records_exactly_that(
             );
         }
     }
-    assert!(reveal_count > 10, "{reveal_count}");
+    crate::assert_default_seeds_cover(reveal_count > 10, reveal_count);
 }
 
 #[test]

@@ -116,7 +116,7 @@ fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_rel
             before = after;
         });
     }
-    assert!(shortages > 0, "the digits never ran out");
+    crate::assert_default_seeds_cover(shortages > 0, "the digits never ran out");
 }
 
 #[test]
