@@ -48,7 +48,10 @@ impl SortedRun {
     fn hash_search_position(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         hasher.add((self.pass().mode, self.budget, self.late_messages_left));
         hasher.add((self.is_turn_running, canonical.ballot_if_live(self.turn())));
-        hasher.add(self.world().context().commands.len());
+        // Only for this goal do the commands on offer depend on how many have been created.
+        if self.pass_context.goal == Goal::AgreementViolated {
+            hasher.add(self.world().context().commands.len());
+        }
         for ballot in self.pass_context.goal.named_ballots() {
             hasher.add(canonical.ballot_if_live(Some(ballot)));
         }
@@ -136,7 +139,7 @@ impl SortedRun {
     }
 
     /// Returns the pvalues of `set` that a leader could act on.
-    fn usable_pvalues<'a>(
+    pub(super) fn usable_pvalues<'a>(
         &self,
         set: &'a SharedSet<PValue>,
     ) -> impl Iterator<Item = &'a PValue> + use<'a> {
