@@ -597,7 +597,7 @@ fn runs_with_the_same_fingerprint_have_the_same_successors() {
 fn random_runs_with_the_same_fingerprint_have_the_same_successors() {
     let mut pairs = 0;
     // Regression seeds, for a ballot that only old votes mention, and a command that gets no vote.
-    let regression_seeds = [6_000_008, 7_000_124];
+    let regression_seeds = [6_000_008, 7_000_409, 7_000_124];
     for seed in crate::seeds(scaled_case_count(12)).chain(regression_seeds) {
         let rng = &mut Rng::new(seed);
         let case = random_case(seed, 3, rng);

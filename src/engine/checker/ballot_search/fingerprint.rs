@@ -138,8 +138,25 @@ impl SortedRun {
         }
     }
 
+    /// Returns the ballots of all pvalues that a leader could act on, in order.
+    pub(super) fn ballots_of_usable_pvalues(&self) -> Vec<Ballot> {
+        let world = self.world();
+        let accepted = world.acceptors().iter().map(|acceptor| &acceptor.state.accepted);
+        let scouts = world.leaders().iter().flat_map(|leader| &leader.state.scouts);
+        let live_scouts = scouts.filter(|(ballot, _)| self.is_ballot_live(**ballot));
+        let in_scouts = live_scouts.map(|(_, scout)| &scout.pvalues);
+        let in_messages =
+            self.live_messages().filter_map(|(envelope, _)| envelope.message.reported_pvalues());
+        let sets = accepted.chain(in_scouts).chain(in_messages);
+        let pvalues = sets.flat_map(|set| self.usable_pvalues(set));
+        let mut ballots: Vec<Ballot> = pvalues.map(|pvalue| pvalue.ballot).collect();
+        ballots.sort_unstable();
+        ballots.dedup();
+        ballots
+    }
+
     /// Returns the pvalues of `set` that a leader could act on.
-    pub(super) fn usable_pvalues<'a>(
+    fn usable_pvalues<'a>(
         &self,
         set: &'a SharedSet<PValue>,
     ) -> impl Iterator<Item = &'a PValue> + use<'a> {
@@ -170,19 +187,7 @@ struct Canonicalizer<'a> {
 
 impl<'a> Canonicalizer<'a> {
     fn new(run: &'a SortedRun) -> Self {
-        let world = run.world();
-        let accepted = world.acceptors().iter().map(|acceptor| &acceptor.state.accepted);
-        let scouts = world.leaders().iter().flat_map(|leader| &leader.state.scouts);
-        let live_scouts = scouts.filter(|(ballot, _)| run.is_ballot_live(**ballot));
-        let in_scouts = live_scouts.map(|(_, scout)| &scout.pvalues);
-        let in_messages =
-            run.live_messages().filter_map(|(envelope, _)| envelope.message.reported_pvalues());
-        let sets = accepted.chain(in_scouts).chain(in_messages);
-        let pvalues = sets.flat_map(|set| run.usable_pvalues(set));
-        let mut ballots: Vec<Ballot> = pvalues.map(|pvalue| pvalue.ballot).collect();
-        ballots.sort_unstable();
-        ballots.dedup();
-        Self { run, ballots }
+        Self { run, ballots: run.ballots_of_usable_pvalues() }
     }
 
     fn ballot(&self, ballot: Ballot) -> CanonicalBallot {

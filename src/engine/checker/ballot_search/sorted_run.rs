@@ -218,8 +218,7 @@ impl SortedRun {
         let of_messages =
             self.live_messages().filter_map(|(envelope, _)| envelope.message.request_ballot());
         // If only a vote remains of 2.1, a new election in 2.0 still differs from one in 3.0.
-        let accepted = world.acceptors().iter().map(|acceptor| &acceptor.state.accepted);
-        let of_votes = accepted.flat_map(|set| self.usable_pvalues(set)).map(|vote| vote.ballot);
+        let of_votes = self.ballots_of_usable_pvalues();
         of_leaders
             .chain(of_acceptors)
             .chain(of_votes)
