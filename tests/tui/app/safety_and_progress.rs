@@ -203,3 +203,10 @@ fn stuck_cluster_finishes_its_open_slot_and_then_stops() {
         }
     }
 }
+
+#[test]
+fn requested_switch_to_crashed_acceptors_is_a_risk_even_if_its_client_forgets_it() {
+    let mut tui = Tui::sandbox(Cluster { standby: 2, ..Cluster::default() });
+    tui.apply("crash A3; crash A4").shows("can decide");
+    tui.apply("reconfigure A0 A3 A4; restart C0").shows("may stall");
+}

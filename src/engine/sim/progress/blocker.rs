@@ -7,8 +7,8 @@ use itertools::{Itertools, iproduct};
 
 use super::possibilities::PossibleFutures;
 use crate::engine::protocol::{
-    AcceptorId, Bug, Leader, LeaderId, OnLowerP2b, PValue, Phase, QuorumTally, Replica, ReplicaId,
-    Slot, StableField,
+    AcceptorId, Bug, Configuration, Leader, LeaderId, OnLowerP2b, PValue, Phase, QuorumTally,
+    Replica, ReplicaId, Slot, StableField,
 };
 use crate::engine::sim::World;
 
@@ -141,17 +141,7 @@ fn is_liveness_rule_disabled(world: &World) -> bool {
 fn check_leader(futures: &PossibleFutures<'_>, leader: &Leader) -> Result<(), NewCommandBlocker> {
     let world = futures.world;
     for &configuration in &futures.configurations {
-        let [promises, votes] = [Phase::One, Phase::Two]
-            .map(|phase| world.tally_reachable_acceptors(leader.id, configuration, phase));
-        if !votes.is_reached() {
-            return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::Two, votes));
-        }
-        // Phase 1 may need more acceptors than phase 2 (flexible quorums). A leader that is already
-        // active needs no phase 1 quorum, as long as nothing preempts it.
-        let is_adopted = leader.active_configurations().contains(&configuration);
-        if !(promises.is_reached() || is_adopted && futures.stays_in_charge(leader)) {
-            return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::One, promises));
-        }
+        check_quorums(futures, leader, configuration)?;
     }
     world
         .cluster()
@@ -164,11 +154,28 @@ fn check_leader(futures: &PossibleFutures<'_>, leader: &Leader) -> Result<(), Ne
         .undecided_proposals(leader)
         .try_for_each(|pvalue| check_proposal(futures, leader, pvalue))?;
     // A switch to acceptors that are down may be decided ahead of the new command.
-    for configuration in futures.requested_configurations() {
-        let votes = world.tally_reachable_acceptors(leader.id, configuration, Phase::Two);
-        if !votes.is_reached() {
-            return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::Two, votes));
-        }
+    futures
+        .requested_configurations()
+        .try_for_each(|configuration| check_quorums(futures, leader, configuration))
+}
+
+/// Checks that `leader` reaches enough acceptors of `configuration`.
+fn check_quorums(
+    futures: &PossibleFutures<'_>,
+    leader: &Leader,
+    configuration: Configuration,
+) -> Result<(), NewCommandBlocker> {
+    let world = futures.world;
+    let [promises, votes] = [Phase::One, Phase::Two]
+        .map(|phase| world.tally_reachable_acceptors(leader.id, configuration, phase));
+    if !votes.is_reached() {
+        return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::Two, votes));
+    }
+    // Phase 1 may need more acceptors than phase 2 (flexible quorums). A leader that is already
+    // active needs no phase 1 quorum, as long as nothing preempts it.
+    let is_adopted = leader.active_configurations().contains(&configuration);
+    if !(promises.is_reached() || is_adopted && futures.stays_in_charge(leader)) {
+        return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::One, promises));
     }
     Ok(())
 }

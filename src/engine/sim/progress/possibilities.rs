@@ -46,12 +46,12 @@ impl<'a> PossibleFutures<'a> {
     /// yet. Their slots are not known, so only their acceptors are meaningful.
     pub(super) fn requested_configurations(&self) -> impl Iterator<Item = Configuration> {
         let replica = self.world.most_advanced_replica();
-        let pending = self.world.clients().iter().flat_map(|client| &client.state.pending);
-        pending
-            .filter(|&&command| replica.earlier_slot_deciding(self.slot_out, command).is_none())
-            .filter_map(|&command| {
-                self.world.context().configuration_installed_by(self.slot_out, command)
-            })
+        let context = self.world.context();
+        // A request outlives the crash of its client, so the clients' `pending` would not do.
+        context.reconfigurations().iter().filter_map(move |&command| {
+            let configuration = context.configuration_installed_by(self.slot_out, command)?;
+            replica.earlier_slot_deciding(self.slot_out, command).is_none().then_some(configuration)
+        })
     }
 
     pub(super) fn loss_percent(&self) -> u8 {
