@@ -268,3 +268,9 @@ fn autoplay_stops_at_the_end_of_a_demonstration_and_can_go_on_from_there() {
     assert!(tui.step_number() > end);
     tui.press("left space").does_not_show("last recorded step");
 }
+
+#[test]
+fn next_milestone_is_not_sought_beyond_the_end_of_a_demonstration() {
+    let mut tui = demonstration("space space home");
+    assert_eq!(tui.press(">").shows("last recorded step").step_number(), 2);
+}

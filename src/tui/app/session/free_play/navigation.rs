@@ -125,6 +125,9 @@ fn go_to_next_milestone(play: &mut FreePlay) -> Result<Option<String>, InputErro
     }
     play.take_next_step()?;
     for _ in 1..MAX_STEPS_TO_MILESTONE {
+        if play.is_at_end_of_recording() {
+            return Ok(None);
+        }
         if is_at_stop(play.run()) {
             return Ok(milestone_notice(play));
         }
