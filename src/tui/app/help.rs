@@ -29,7 +29,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("✗ rejects 0.0", "A reply that refuses a request in ballot 0.0."),
     ("⊘ lost", "A message that was dropped, or sent where it can't arrive."),
     ("▿●● held", "Two messages in flight that wait for a restart or a heal."),
-    ("7● 8●  +●●  +9", "More messages: select one to see it. In a list, more entries."),
+    ("7● 8●  +●●  +9", "More messages (select one to see it), or more list entries."),
     ("● ○ ○ 1 to go", "One reply counted, and one more needed. ✗ is a rejection."),
     ("ACTIVE  ●", "The leader believes its ballot is adopted (heavy border)."),
     ("outdated  ○", "It thinks it's active, but a quorum has a higher ballot."),
@@ -37,7 +37,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("CONFLICT  ≠", "The replica's log differs from another's in some slot."),
     ("✗ CRASHED", "Down. Its gray box shows what is on disk. ~ means slow."),
     ("A (A) A? -A-", "In the log: performed, behind a gap, only proposed, skipped."),
-    ("✓ · ✗", "In the vote grid: has accepted, has not, has promised not to."),
+    ("✓ · ✗", "In the vote grid: accepted, not accepted, promised not to."),
 ];
 
 /// The terms of the protocol, each with its meaning.

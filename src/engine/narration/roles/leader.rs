@@ -464,8 +464,8 @@ impl LeaderStepNarrator<'_> {
             HandlerBranch::Scout(ScoutBranch::P1bCounted { waitfor, .. }) => Some(*waitfor),
             _ => None,
         });
-        let promised = after.history().acceptors_that_promised(ballot);
-        let counted = promised.filter(|id| !missing.is_some_and(|missing| missing.contains(id)));
+        let senders = after.history().acceptors_that_promised(ballot);
+        let counted = senders.filter(|id| !missing.is_some_and(|missing| missing.contains(id)));
         let quorum = after.world.context().quorum(Phase::One, configuration).with_replies(counted);
         // A bug can make a leader active without a quorum of promises.
         if !quorum.is_reached() {
