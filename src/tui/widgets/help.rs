@@ -33,7 +33,7 @@ const KEYS_FOOTER: [&str; 2] = [
 
 #[rustfmt::skip]
 const COMMAND_LINE_EXAMPLES: &[(&str, &str)] = &[
-    ("put k1 v1", "Submit it. Also: get k1, append k1 v2, buy seat Ann."),
+    ("put k1 v1", "Submit it. Also: get k1, append k1 v2, buy k1 Ann."),
     ("submit C1 get k1", "Submit a command from a given client."),
     ("elect L1", "Start an election. `elect L1 5.1` sets the ballot."),
     ("preempt L0", "Let a rival take over, one step at a time."),
