@@ -22,11 +22,11 @@ pub enum Effect {
     DeleteSavedRun(String),
     /// Write the run to a file that the user has named, and report the result with [`App::notify`].
     ///
-    /// - If the write succeeds, call [`App::set_run_title_from_path`].
+    /// - If the write succeeds, call [`App::on_run_written`].
     /// - If the file already holds a run, call [`App::ask_to_replace_file`] unless `may_replace`.
     /// - If it holds anything else, never replace it: call [`App::ask_for_another_name`].
     ///
-    /// [`App::set_run_title_from_path`]: crate::tui::app::App::set_run_title_from_path
+    /// [`App::on_run_written`]: crate::tui::app::App::on_run_written
     /// [`App::ask_to_replace_file`]: crate::tui::app::App::ask_to_replace_file
     /// [`App::notify`]: crate::tui::app::App::notify
     /// [`App::ask_for_another_name`]: crate::tui::app::App::ask_for_another_name
