@@ -142,9 +142,22 @@ impl App {
         self.handle_input(|app| {
             let command = match app.overlay() {
                 Some(_) => app.overlays.handle_click(target)?,
-                None => target.command(),
+                None => app.command_for_click(target)?,
             };
             command.map_or(Ok(FollowUp::Nothing), |command| app.update(command))
+        })
+    }
+
+    /// Returns what a click on `target` means while no overlay is open.
+    fn command_for_click(&self, target: &ClickTarget) -> Result<Option<AppCommand>, InputError> {
+        Ok(match target {
+            ClickTarget::Message(envelope) => {
+                Some(self.workspace.session()?.command_for_click_on(envelope)?)
+            }
+            ClickTarget::Node(process) => Some(AppCommand::Inspect(*process)),
+            ClickTarget::Choice(number) => Some(Move::Digit(*number).into()),
+            ClickTarget::Tab(tab) => Some(AppCommand::ShowPanel(*tab)),
+            ClickTarget::Key(_) | ClickTarget::Row(_) => None,
         })
     }
 

@@ -1,12 +1,14 @@
 //! Clicks, located by the text that is drawn under them.
 
 use paxoscope::lesson::FrameKind;
-use paxoscope::tui::app::PanelTab;
+use paxoscope::tui::app::{ClickTarget, PanelTab};
+use paxoscope::tui::widgets::lesson_frame_overflow;
 
 use crate::common::screen::Tui;
 
 use crate::tui::fixtures::{
-    DrawnScreen, EVERY_SCREEN, QUESTION_PAGE, cluster, sample_page, sandbox, sandbox_after,
+    DrawnScreen, EVERY_SCREEN, QUESTION_PAGE, cluster, for_each_sampled_lesson_frame, sample_page,
+    sandbox, sandbox_after,
 };
 
 #[test]
@@ -71,12 +73,91 @@ fn click_on_a_choice_answers_the_question() {
     assert!(matches!(tui.frame().kind, FrameKind::Answer(_)));
 }
 
+fn frame_index(tui: &Tui) -> usize {
+    tui.app.session().unwrap().guide().expect("the lesson was left").frame_index()
+}
+
+/// Returns the messages and the boxes that can be clicked.
+fn targets_in_picture(tui: &Tui) -> Vec<ClickTarget> {
+    let (_, clicks) = tui.draw();
+    let targets = clicks.into_iter().map(|(_, target)| target);
+    targets
+        .filter(|target| matches!(target, ClickTarget::Message(_) | ClickTarget::Node(_)))
+        .collect()
+}
+
+/// Returns the screen after `input`, and then goes back to the frame as it was at first.
+fn screen_after(tui: &mut Tui, input: impl FnOnce(&mut Tui) -> &mut Tui) -> String {
+    let index = frame_index(tui);
+    let screen = input(tui).text();
+    assert!(!tui.is_in_experiment(), "{screen}");
+    tui.app.seek(index);
+    if tui.is_in_task() {
+        tui.press("z");
+        tui.app.seek(index);
+    }
+    tui.press("esc");
+    screen
+}
+
 #[test]
-fn click_on_a_message_in_a_lesson_delivers_it_in_a_copy_of_the_run() {
-    let mut tui = sample_page(1);
-    let page = tui.text();
-    tui.click_on("p1a(0.0)").shows("A0 adopts");
-    assert_eq!(tui.press("q").text(), page);
+fn click_in_the_picture_of_a_page_is_space_or_stays_on_the_frame() {
+    let (mut steps, mut refusals) = (0, 0);
+    for_each_sampled_lesson_frame(|tui| {
+        let index = frame_index(tui);
+        for target in targets_in_picture(tui) {
+            let is_message = matches!(target, ClickTarget::Message(_));
+            if is_message && tui.is_in_task() {
+                continue;
+            }
+            let next = tui.app.session().unwrap().scene_input().next_message().cloned();
+            let is_next = next.map(ClickTarget::Message).as_ref() == Some(&target);
+            if is_next && !tui.frame().is_awaiting_answer() {
+                let clicked = screen_after(tui, |tui| tui.click(&target));
+                assert_eq!(clicked, screen_after(tui, |tui| tui.press("space")));
+                steps += 1;
+                continue;
+            }
+            assert_eq!(frame_index(tui.click(&target)), index, "{}", tui.text());
+            if is_message {
+                let advice = tui.verdict_or_error();
+                tui.shows(&advice);
+                let overflow = lesson_frame_overflow(&tui.app, tui.size);
+                assert_eq!(overflow, None, "{}", tui.text());
+                refusals += 1;
+            }
+            tui.press("esc");
+        }
+    });
+    assert!(steps > 0 && refusals > 0);
+}
+
+#[test]
+fn click_on_a_message_in_a_task_is_its_digit() {
+    let mut deliveries = 0;
+    for_each_sampled_lesson_frame(|tui| {
+        if !tui.is_in_task() {
+            return;
+        }
+        for target in targets_in_picture(tui) {
+            let ClickTarget::Message(envelope) = &target else { continue };
+            let digit = tui.run_tree().digits().of(envelope);
+            let clicked = screen_after(tui, |tui| tui.click(&target));
+            if let Some(digit) = digit {
+                assert_eq!(clicked, screen_after(tui, |tui| tui.press(&digit.to_string())));
+                deliveries += 1;
+            }
+        }
+    });
+    assert!(deliveries > 0);
+}
+
+#[test]
+fn click_on_a_message_does_not_reveal_the_answer_after_a_wrong_one() {
+    let mut tui = sample_page(QUESTION_PAGE);
+    tui.click_on("Wait").shows("WRONG");
+    let next = tui.next_message().unwrap().clone();
+    assert!(tui.click(&ClickTarget::Message(next)).frame().is_awaiting_answer());
 }
 
 #[test]

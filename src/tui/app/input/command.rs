@@ -333,17 +333,3 @@ pub enum ClickTarget {
     /// The box of a process.
     Node(ProcessId),
 }
-
-impl ClickTarget {
-    /// Returns what the click means while no menu or prompt is open. Returns `None` for a
-    /// [`Self::Key`], which the app handles as a key press.
-    pub(crate) fn command(&self) -> Option<AppCommand> {
-        match self {
-            Self::Message(envelope) => Some(AppCommand::Deliver(envelope.clone())),
-            Self::Node(process) => Some(AppCommand::Inspect(*process)),
-            Self::Choice(number) => Some(Move::Digit(*number).into()),
-            Self::Tab(tab) => Some(AppCommand::ShowPanel(*tab)),
-            Self::Key(_) | Self::Row(_) => None,
-        }
-    }
-}

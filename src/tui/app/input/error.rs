@@ -120,6 +120,10 @@ pub(crate) enum InputError {
     AtLastPage,
     #[error("Type the number of your answer, or press PgDn to see the correct one.")]
     NoAnswerSelected,
+    #[error("Pick one of the answers first.")]
+    QuestionIsOpen,
+    #[error("Here, the lesson decides what arrives. Press <kbd>Space</kbd> to go on.")]
+    PagePicksMessages,
     #[error("No choice is numbered {0}.")]
     NoSuchChoice(u8),
     #[error("No message on screen can be delivered.")]

@@ -390,6 +390,25 @@ impl Session {
         })
     }
 
+    /// Returns the app command for a click on the message `envelope`. A beginner clicks to see what
+    /// happens, so unlike a digit, a click opens no experiment.
+    pub(super) fn command_for_click_on(
+        &self,
+        envelope: &Envelope,
+    ) -> Result<AppCommand, InputError> {
+        if self.is_interactive() {
+            return Ok(AppCommand::Deliver(envelope.clone()));
+        }
+        // After a wrong answer, a step would reveal the right one.
+        if self.frame().is_some_and(LessonFrame::is_awaiting_answer) {
+            return Err(InputError::QuestionIsOpen);
+        }
+        if self.scene_input().next_message() != Some(envelope) {
+            return Err(InputError::PagePicksMessages);
+        }
+        Ok(Move::Step.into())
+    }
+
     /// Returns the message that `movement` delivers: the one labeled with the digit that was
     /// pressed, or the selected one.
     fn message_delivered_by(&self, movement: Move) -> Result<Option<Envelope>, InputError> {
