@@ -19,6 +19,8 @@ pub enum Event {
     Resize(Layout),
     /// The user pressed the key with this name, such as `c` or `page-down`.
     Key(String),
+    /// The user turned the mouse wheel, `up` or `down`.
+    Wheel(String),
     /// The user clicked the button or area with this number on the latest screen.
     Click(usize),
     /// The text field now holds this text.

@@ -215,6 +215,7 @@ impl Tab {
         match event {
             Event::Start(startup) => return self.start(startup),
             Event::Key(name) => return Ok(self.app.handle_key(name.parse()?)),
+            Event::Wheel(arrow) => return Ok(self.app.handle_wheel(arrow.parse()?)),
             Event::Click(index) => {
                 let target = self.click_targets.get(index);
                 return Ok(target.map_or_else(Vec::new, |target| self.app.handle_click(target)));

@@ -187,8 +187,8 @@ fn handle_input(app: &mut App, input: &Input, click_areas: &ClickAreas) -> Vec<E
         Input::Key(key) => app.handle_key(*key),
         Input::Paste(text) => app.paste(text),
         Input::Mouse(mouse) => match mouse.kind {
-            MouseEventKind::ScrollUp => app.handle_key(Key::Up),
-            MouseEventKind::ScrollDown => app.handle_key(Key::Down),
+            MouseEventKind::ScrollUp => app.handle_wheel(Key::Up),
+            MouseEventKind::ScrollDown => app.handle_wheel(Key::Down),
             MouseEventKind::Down(MouseButton::Left) => {
                 let position = Position::new(mouse.column, mouse.row);
                 let target = click_areas.iter().find(|(area, _)| area.contains(position));

@@ -107,6 +107,10 @@ impl App {
         if is_ignored || self.overlay().is_none() && self.notice.scroll(key) {
             return Vec::new();
         }
+        // Esc closes the notice's popup, and not also the panel behind it.
+        if key == Key::Esc && self.unreachable_votes().is_some() {
+            return self.handle_input(|_| Ok(FollowUp::Nothing));
+        }
         self.handle_input(|app| match app.command_for_key(key)? {
             Some(command) => app.update(command),
             None => Ok(FollowUp::Nothing),
@@ -136,8 +140,10 @@ impl App {
     /// Handles a mouse click or a tap.
     #[must_use]
     pub fn handle_click(&mut self, target: &ClickTarget) -> Vec<Effect> {
-        if let ClickTarget::Key(key) = target {
-            return self.handle_key(*key);
+        match target {
+            ClickTarget::Key(key) => return self.handle_key(*key),
+            ClickTarget::Backdrop => return self.handle_key(Key::Esc),
+            _ => {}
         }
         self.handle_input(|app| {
             let command = match app.overlay() {
@@ -157,8 +163,23 @@ impl App {
             ClickTarget::Node(process) => Some(AppCommand::Inspect(*process)),
             ClickTarget::Choice(number) => Some(Move::Digit(*number).into()),
             ClickTarget::Tab(tab) => Some(AppCommand::ShowPanel(*tab)),
-            ClickTarget::Key(_) | ClickTarget::Row(_) => None,
+            ClickTarget::Key(_)
+            | ClickTarget::Backdrop
+            | ClickTarget::Row(_)
+            | ClickTarget::HelpTab(_) => None,
         })
+    }
+
+    /// Handles a turn of the mouse wheel, which stands for `arrow`, the key ↑ or ↓. People turn it
+    /// out of habit, so it is no error if there is nothing to select.
+    #[must_use]
+    pub fn handle_wheel(&mut self, arrow: Key) -> Vec<Effect> {
+        let notice = self.notice.clone();
+        let effects = self.handle_key(arrow);
+        if self.notice.is_rejection() && self.notice.text() != notice.text() {
+            self.notice = notice;
+        }
+        effects
     }
 
     /// Inserts pasted text into the active input field. If there is none, it opens the command line
@@ -822,6 +843,9 @@ impl App {
     pub fn key_hints(&self) -> Vec<KeyHint> {
         match (self.overlays.key_hints(self.input_device), self.session()) {
             (Some(hints), _) => hints,
+            (None, Some(_)) if self.unreachable_votes().is_some() => {
+                vec![KeyHint::new(AppCommand::Cancel)]
+            }
             (None, Some(session)) => session_key_hints(session, &self.workspace),
             (None, None) => {
                 let mut hints = self.home.key_hints(self.workspace.library());
@@ -842,9 +866,10 @@ impl App {
         is_searching || is_playing || self.animator.is_running()
     }
 
-    /// Returns `true` while an overlay or the blank screen hides the session, which then waits.
+    /// Returns `true` while an overlay, a notice's popup or the blank screen hides the session,
+    /// which then waits.
     const fn is_session_covered(&self) -> bool {
-        self.overlay().is_some() || self.is_screen_blanked
+        self.overlay().is_some() || self.unreachable_votes().is_some() || self.is_screen_blanked
     }
 
     fn checker_verdict_if_at_start(&self) -> Option<String> {

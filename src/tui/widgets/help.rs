@@ -14,11 +14,15 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Row, Table, Widget};
 use strum::VariantArray;
 
-use super::text::{display_width, draw_lines, heading_line, highlight_notation, tab_bar_widget};
+use super::ClickAreas;
+use super::text::{
+    display_width, draw_lines, heading_line, highlight_notation, tab_areas, tab_bar_widget,
+};
 use super::theme::{BOLD, PLAIN};
-use crate::tui::app::{GLOSSARY, HelpPage, KeyGroup, LEGEND, key_help_rows};
+use crate::tui::app::{ClickTarget, GLOSSARY, HelpPage, KeyGroup, LEGEND, key_help_rows};
 
 const TITLE: &str = "Help";
+const TAB_GAP: u16 = 2;
 
 /// Minimum width for the three-column key list.
 pub(super) const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
@@ -53,14 +57,17 @@ const COMMAND_LINE_EXAMPLES: &[(&str, &str)] = &[
 const COMMAND_LINE_FOOTER: &str =
     "Type these on the command line (:). `paxoscope help formats` has more.";
 
-pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
-    let [header, body] = Layout::vertical([Constraint::Length(2), Constraint::Fill(1)]).areas(area);
+pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let [header, body] =
+        Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).spacing(1).areas(area);
     let [title, tab_bar] =
         Layout::horizontal([Constraint::Length(display_width(TITLE)), Constraint::Fill(1)])
             .spacing(3)
             .areas(header);
     Span::styled(TITLE, BOLD).render(title, buf);
-    tab_bar_widget(HelpPage::VARIANTS, &page, 2).render(tab_bar, buf);
+    tab_bar_widget(HelpPage::VARIANTS, &page, TAB_GAP).render(tab_bar, buf);
+    let targets = HelpPage::VARIANTS.iter().copied().map(ClickTarget::HelpTab);
+    clicks.extend(tab_areas(HelpPage::VARIANTS, TAB_GAP, tab_bar).zip(targets));
     match page {
         HelpPage::Keys => draw_keys(body, buf),
         HelpPage::Legend => definition_table(LEGEND).render(body, buf),
@@ -146,7 +153,7 @@ mod tests {
             (HelpPage::Actions, COMMAND_LINE_EXAMPLES),
         ] {
             let mut buf = Buffer::empty(Rect::new(0, 0, MIN_WIDTH_FOR_COLUMNS - 1, 22));
-            draw(page, buf.area, &mut buf);
+            draw(page, buf.area, &mut buf, &mut Vec::new());
             let text = crate::tui::widgets::buffer_to_string(&buf);
             for (_, meaning) in entries {
                 assert!(text.contains(meaning), "{meaning}\n{text}");

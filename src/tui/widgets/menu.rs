@@ -25,7 +25,7 @@ use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{ClickAreas, help, popup};
 use crate::engine::wording::truncate;
 use crate::tui::app::{
-    App, ClickTarget, FaultMenu, InputDevice, OptionsMenu, Overlay, Picker, PickerEntry,
+    App, ClickTarget, FaultMenu, InputDevice, Key, OptionsMenu, Overlay, Picker, PickerEntry,
 };
 
 /// The width of a popup's contents, unless a row or the title needs more.
@@ -46,7 +46,7 @@ pub(super) fn draw_full_screen(
     clicks: &mut ClickAreas,
 ) {
     if let Overlay::Help(help_overlay) = overlay {
-        help::draw(help_overlay.page(), area, buf);
+        help::draw(help_overlay.page(), area, buf, clicks);
     } else if let Some(list) = list_of(overlay, InputDevice::Keyboard) {
         let list_area = draw_details(overlay, area, buf);
         list.draw(list_area, buf, clicks);
@@ -74,6 +74,11 @@ pub(super) fn draw_popup(app: &App, backdrop: Rect, buf: &mut Buffer, clicks: &m
     let area = backdrop.centered(Max(size.width), Max(size.height.min(max_height)));
 
     let contents = popup::draw_frame(&list.title, area, backdrop, buf, clicks);
+    // Closing the options would discard their changes, which a stray click must not do.
+    if !matches!(overlay, Overlay::Options(_)) {
+        clicks
+            .extend(popup::areas_around(area, backdrop).map(|area| (area, ClickTarget::Backdrop)));
+    }
     let [filter_area, body, footer_area] =
         Layout::vertical([Length(filter_height), Fill(1), Length(footer_height)]).areas(contents);
     if let Some(filter) = overlay.text_input() {
@@ -164,6 +169,7 @@ fn picker_list(picker: &Picker) -> GroupedList {
         group: if picker.has_filter_matches() { String::new() } else { entry.group.clone() },
         label: picker_row_label(picker, entry),
         value: entry.status.clone(),
+        has_arrows: false,
         style: PLAIN,
         click_target: ClickTarget::Row(index),
     });
@@ -191,15 +197,14 @@ fn picker_row_label(picker: &Picker, entry: &PickerEntry) -> String {
 fn options_list(menu: &OptionsMenu, device: InputDevice) -> GroupedList {
     let rows = menu.rows().into_iter().enumerate().map(|(index, (group, row))| {
         // A phone shows no `◂ ▸` here, because its toolbar has buttons for them.
-        let value = if index == menu.selected() && device == InputDevice::Keyboard {
-            format!("◂ {} ▸", row.value)
-        } else {
-            format!("{}  ", row.value)
-        };
+        let has_arrows = index == menu.selected() && device == InputDevice::Keyboard;
+        let value =
+            if has_arrows { format!("◂ {} ▸", row.value) } else { format!("{}  ", row.value) };
         ListRow {
             group: group.to_owned(),
             label: row.label.to_owned(),
             value,
+            has_arrows,
             style: PLAIN,
             click_target: ClickTarget::Row(index),
         }
@@ -226,6 +231,8 @@ struct ListRow {
     group: String,
     label: String,
     value: String,
+    /// Whether `value` stands between `◂` and `▸`, which change it.
+    has_arrows: bool,
     style: Style,
     click_target: ClickTarget,
 }
@@ -285,8 +292,7 @@ impl GroupedList {
                 }
                 HeadingOrRow::Row(index, row) => {
                     let style = if *index == self.selected { SELECTED } else { row.style };
-                    draw_row(row, style, row_area, buf);
-                    clicks.push((row_area, row.click_target.clone()));
+                    draw_row(row, style, row_area, buf, clicks);
                 }
             }
         }
@@ -323,11 +329,19 @@ impl GroupedList {
     }
 }
 
-fn draw_row(row: &ListRow, style: Style, area: Rect, buf: &mut Buffer) {
+fn draw_row(row: &ListRow, style: Style, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let value_width = if row.value.is_empty() { 0 } else { display_width(&row.value) + 1 };
     let label = truncate(&row.label, area.width.saturating_sub(value_width + 1));
     Line::styled(format!(" {label}"), style).render(area, buf);
     Line::from(row.value.as_str()).right_aligned().render(area, buf);
+    if row.has_arrows {
+        // One cell is hard to hit, so each arrow's target includes the blanks beside it.
+        let arrow_at = |x: u16| Rect { x: x.saturating_sub(1), width: 3, ..area };
+        let start_of_value = area.right().saturating_sub(display_width(&row.value));
+        clicks.push((arrow_at(start_of_value), ClickTarget::Key(Key::Left)));
+        clicks.push((arrow_at(area.right() - 1), ClickTarget::Key(Key::Right)));
+    }
+    clicks.push((area, row.click_target.clone()));
 }
 
 fn fault_menu_list(menu: &FaultMenu, device: InputDevice) -> GroupedList {
@@ -338,6 +352,7 @@ fn fault_menu_list(menu: &FaultMenu, device: InputDevice) -> GroupedList {
             InputDevice::Touch => binding.help.to_owned(),
         },
         value: String::new(),
+        has_arrows: false,
         style: if why_disabled.is_some() { DIM } else { PLAIN },
         click_target: ClickTarget::Key(binding.key),
     });

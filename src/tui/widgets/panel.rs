@@ -28,8 +28,8 @@ use super::charts::throughput_plot::ThroughputPlot;
 use super::sequence::in_panel::{sequence_diagram_lines, step_number_span};
 use super::sequence::on_page;
 use super::text::{
-    clipped_column_areas, display_width, draw_lines, first_fitting_text, format_seconds,
-    heading_line, highlight_notation, pad_to_width, tab_bar_widget, wrap_with_hanging_indent,
+    display_width, draw_lines, first_fitting_text, format_seconds, heading_line,
+    highlight_notation, pad_to_width, tab_areas, tab_bar_widget, wrap_with_hanging_indent,
 };
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 use super::{ClickAreas, theme};
@@ -181,9 +181,8 @@ fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut Cl
     let gap = if area.width >= FULL_TAB_BAR_WIDTH { 2 } else { 1 };
     let tabs = panel.tabs();
     tab_bar_widget(&tabs, &panel.tab(), gap).render(area, buf);
-    let widths = tabs.iter().map(|tab| display_width(&tab.to_string()));
     let targets = tabs.iter().copied().map(ClickTarget::Tab);
-    clicks.extend(clipped_column_areas(widths, gap, area).zip(targets));
+    clicks.extend(tab_areas(&tabs, gap, area).zip(targets));
 }
 
 /// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few that are

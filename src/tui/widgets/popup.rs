@@ -55,3 +55,13 @@ pub(super) fn draw_frame(
     Block::bordered().border_type(BorderType::Thick).title(title).render(area, buf);
     contents
 }
+
+/// Returns the parts of `backdrop` above, below, left and right of the popup in `area`.
+pub(super) fn areas_around(area: Rect, backdrop: Rect) -> [Rect; 4] {
+    [
+        Rect { height: area.y - backdrop.y, ..backdrop },
+        Rect { y: area.bottom(), height: backdrop.bottom() - area.bottom(), ..backdrop },
+        Rect { x: backdrop.x, width: area.x - backdrop.x, ..area },
+        Rect { x: area.right(), width: backdrop.right() - area.right(), ..area },
+    ]
+}

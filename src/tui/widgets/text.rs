@@ -84,6 +84,11 @@ pub(super) fn tab_bar_widget<T: PartialEq + Display>(
         .divider(" ".repeat(gap.into()))
 }
 
+/// Returns the area of each of `tabs`, if [`tab_bar_widget`] is drawn in `row`.
+pub(super) fn tab_areas<T: Display>(tabs: &[T], gap: u16, row: Rect) -> impl Iterator<Item = Rect> {
+    clipped_column_areas(tabs.iter().map(|tab| display_width(&tab.to_string())), gap, row)
+}
+
 /// Breaks the Markdown subset of lessons into rows of `width` columns, with `gap` blank rows
 /// between its paragraphs.
 pub(super) fn markdown_rows(markdown: &str, width: u16, gap: u16) -> Vec<Line<'static>> {

@@ -230,6 +230,8 @@ fn draw_choices(choices: &[ChoiceRow], mut area: Rect, buf: &mut Buffer, clicks:
         let marker = format!("+{} more (↑↓)", choices.len() - shown.len());
         Line::styled(marker, DIM).render(last_row, buf);
     }
+    // A click in the empty space to the right of the choices must not count as an answer.
+    area.width = area.width.min(choices.iter().map(choice_width).max().unwrap_or(0));
     let heights = shown.iter().map(|choice| Constraint::Length(choice_height(choice, area.width)));
     for (choice, area) in shown.iter().zip(Layout::vertical(heights).split(area).iter()) {
         draw_choice(choice, *area, buf, clicks);
@@ -313,6 +315,12 @@ fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
         None if choice.is_selected => Span::styled(text, SELECTED).into(),
         None => Line::from(text),
     }
+}
+
+/// Returns the width of `choice` with its number, if it isn't wrapped.
+fn choice_width(choice: &ChoiceRow) -> u16 {
+    let text_width = u16::try_from(choice_paragraph(choice).width()).unwrap_or(u16::MAX);
+    text_width.saturating_add(CHOICE_INDENT)
 }
 
 fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {

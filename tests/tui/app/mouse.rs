@@ -1,8 +1,9 @@
 //! Clicks, located by the text that is drawn under them.
 
 use paxoscope::lesson::FrameKind;
-use paxoscope::tui::app::{ClickTarget, PanelTab};
+use paxoscope::tui::app::{ClickTarget, Key, PanelTab};
 use paxoscope::tui::widgets::lesson_frame_overflow;
+use ratatui::layout::Position;
 
 use crate::common::screen::Tui;
 
@@ -158,6 +159,65 @@ fn click_on_a_message_does_not_reveal_the_answer_after_a_wrong_one() {
     tui.click_on("Wait").shows("WRONG");
     let next = tui.next_message().unwrap().clone();
     assert!(tui.click(&ClickTarget::Message(next)).frame().is_awaiting_answer());
+}
+
+fn target_at(tui: &Tui, x: u16, y: u16) -> Option<ClickTarget> {
+    let (_, clicks) = tui.draw();
+    let (_, target) = clicks.into_iter().find(|(area, _)| area.contains(Position::new(x, y)))?;
+    Some(target)
+}
+
+#[test]
+fn target_of_a_choice_ends_with_the_longest_choice() {
+    let tui = sample_page(QUESTION_PAGE);
+    let y = tui.text().lines().position(|line| line.ends_with("] Wait")).unwrap() as u16;
+    let end = " [1] Adopt the ballot".len() as u16;
+    assert!(target_at(&tui, end - 1, y).is_some());
+    assert_eq!(target_at(&tui, end, y), None);
+}
+
+#[test]
+fn click_on_a_tab_of_the_help_opens_it() {
+    sandbox().press("f ?").click_on("Glossary").shows("pmax").press("esc").shows("┏ Faults");
+}
+
+#[test]
+fn click_on_an_arrow_changes_the_option() {
+    sandbox().press("o").click_on("▸  ").shows("◂ 4 ▸").click_on("◂").shows("◂ 3 ▸");
+}
+
+#[test]
+fn click_beside_a_menu_closes_it_unless_that_discards_options() {
+    for key in ["f", "!"] {
+        let mut tui = sandbox();
+        let before = tui.press("tab").text();
+        let beside = target_at(tui.press(key), 0, 10).unwrap();
+        assert_eq!(target_at(&tui, 1, 10), None, "the frame is part of the menu");
+        assert_eq!(tui.click(&beside).text(), before);
+    }
+    assert_eq!(target_at(sandbox().press("o"), 0, 10), None);
+}
+
+#[test]
+fn autoplay_waits_behind_unreachable_votes_until_a_click_closes_them() {
+    let mut tui = sandbox();
+    tui.press("space tab g").enter(":", "reach A0 1 x, A1 1 x, A2 2 y").shows("[Esc] close");
+    let step = tui.step_number();
+    tui.wait(3_000);
+    tui.click_on("Can this happen?").does_not_show("Can this happen?").shows("Sequence");
+    assert_eq!(tui.step_number(), step);
+    tui.wait(3_000);
+    assert!(tui.step_number() > step);
+}
+
+#[test]
+fn wheel_selects_in_a_list_and_does_nothing_on_a_page() {
+    let mut tui = sample_page(1);
+    let page = tui.text();
+    _ = tui.app.handle_wheel(Key::Down);
+    assert_eq!(tui.text(), page);
+    _ = tui.press("f").app.handle_wheel(Key::Down);
+    assert_eq!(tui.text(), sample_page(1).press("f down").text());
 }
 
 #[test]

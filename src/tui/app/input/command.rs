@@ -328,6 +328,10 @@ pub enum ClickTarget {
     Choice(u8),
     /// A tab of the panel.
     Tab(PanelTab),
+    /// A tab of the help.
+    HelpTab(HelpPage),
+    /// The dimmed screen around a popup, which acts as Esc.
+    Backdrop,
     /// A message in flight.
     Message(Envelope),
     /// The box of a process.

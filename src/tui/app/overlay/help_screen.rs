@@ -27,6 +27,10 @@ impl HelpScreen {
         self.page
     }
 
+    pub(super) const fn open_page(&mut self, page: HelpPage) {
+        self.page = page;
+    }
+
     pub(super) fn take_covered(&mut self) -> Option<Overlay> {
         self.covered.take().map(|overlay| *overlay)
     }

@@ -128,6 +128,10 @@ impl Overlay {
             (Self::TargetPrompt(prompt), ClickTarget::Message(envelope)) => {
                 prompt.pick_message(envelope)
             }
+            (Self::Help(help), ClickTarget::HelpTab(page)) => {
+                help.open_page(*page);
+                Ok(None)
+            }
             (Self::Picker(picker), ClickTarget::Row(row)) => Ok(picker.activate_row(*row)),
             (Self::Options(menu), ClickTarget::Row(row)) => {
                 menu.select_row(*row);

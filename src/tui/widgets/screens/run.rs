@@ -21,7 +21,7 @@ use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use crate::engine::narration::VoteGrid;
 use crate::tui::app::{
-    App, AppCommand, KeyHint, Menu, Move, PanelFit, PanelSize, PanelState, TextPanel,
+    App, AppCommand, ClickTarget, KeyHint, Menu, Move, PanelFit, PanelSize, PanelState, TextPanel,
 };
 use crate::tui::scene::picture::Motion;
 use crate::tui::scene::{MainContent, NarrationStyle, Scene, TextPlacement};
@@ -80,6 +80,7 @@ pub(crate) fn draw(
     if let Some(votes) = app.unreachable_votes() {
         let above_verdict = Rect { height: narration.y - body.y, ..body };
         draw_unreachable_votes(votes, above_verdict, buf, &mut state.clicks);
+        state.clicks = vec![(top.union(body), ClickTarget::Backdrop)];
     }
     menu::draw_popup(app, body, buf, &mut state.clicks);
     key_bar::draw(app, keys, buf, &mut state.clicks);
