@@ -83,8 +83,8 @@ fn wrong_answer_is_explained_and_can_be_corrected() {
 fn only_a_correct_pick_is_called_correct() {
     let mut tui = sample_page(QUESTION_PAGE);
     let [wrong, correct] = [false, true].map(|is_correct| digit_of_choice(&tui, is_correct));
-    let revealed = format!("The answer is choice {correct}. It has seen no other.");
-    tui.press(&wrong).press("space").shows(&revealed);
+    let revealed = "The answer is “Adopt the ballot”. It has seen no other.";
+    tui.press(&wrong).press("space").shows(revealed);
     tui.press(&wrong).shows("An acceptor never waits.");
     tui.press(&correct).does_not_show("RIGHT");
     tui.press("left").press(&correct);

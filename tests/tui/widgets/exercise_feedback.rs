@@ -39,7 +39,7 @@ fn right_and_wrong_have_a_word_and_a_color_each() {
 #[test]
 fn answer_that_is_only_revealed_is_not_called_right() {
     let mut tui = Tui::pages(QUESTION);
-    tui.press("page-down").shows("The answer is choice 1");
+    tui.press("page-down").shows("The answer is “Yes”.");
     tui.does_not_show("RIGHT").press("1").does_not_show("RIGHT");
 }
 

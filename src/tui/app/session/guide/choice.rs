@@ -5,7 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use crate::engine::syntax::strip_markdown;
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice};
+
+/// The feedback refers to a longer choice by its number.
+const MAX_QUOTED_CHARACTERS: usize = 24;
 
 /// An answer to pick from.
 #[derive(Clone)]
@@ -84,11 +88,20 @@ impl ChoiceState {
     /// the grade, unless the banner for the [student's answer](Self::grade_of_answer) says it.
     pub(super) fn explanation(self, frame: &LessonFrame) -> Option<String> {
         let index = self.selected(frame)?;
-        let reason = &quiz_choices(frame).get(index)?.feedback;
+        let choice = quiz_choices(frame).get(index)?;
+        let reason = &choice.feedback;
+        // Among the choices "6" and "4", "choice 4" would be ambiguous. But quoting a long choice
+        // would push the others off the screen.
+        let text = strip_markdown(&choice.text);
+        let name = if text.chars().count() <= MAX_QUOTED_CHARACTERS {
+            format!("“{}”", text.trim_end_matches('.'))
+        } else {
+            format!("choice {}", index + 1)
+        };
         Some(match self.grade(frame, index)? {
             _ if self.is_picked() => reason.clone(),
-            Grade::Right => format!("**The answer is choice {}.** {reason}", index + 1),
-            _ => format!("**Choice {} is wrong.** {reason}", index + 1),
+            Grade::Right => format!("**The answer is {name}.** {reason}"),
+            _ => format!("**The answer is not {name}.** {reason}"),
         })
     }
 
