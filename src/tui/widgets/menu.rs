@@ -5,7 +5,7 @@
 //! ┏ Turn a bug on or off ━━━━━━━━━━━━━━━━━━━━ 1 of 31 ┓   the title
 //! ┃ / type to filter                                  ┃   the filter
 //! ┃ Breaks agreement: crashes       │ amnesia: An     ┃   a group's heading, and the details
-//! ┃  An acceptor forgets…       off │ acceptor loses… ┃   a row: its label and its value
+//! ┃ ▸An acceptor forgets…       off │ acceptor loses… ┃   a row: its label and its value
 //! ┃ (an explanation or a notice)                      ┃   the footer
 //! ┗━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━┛
 //! ```
@@ -183,9 +183,9 @@ fn picker_list(picker: &Picker) -> GroupedList {
 
 fn picker_row_label(picker: &Picker, entry: &PickerEntry) -> String {
     let prefix = if picker.is_folder_expanded(entry) {
-        "▾ "
+        "- "
     } else if entry.is_folder() {
-        "▸ "
+        "+ "
     } else if entry.folder.is_some() && !picker.has_filter_matches() {
         "  "
     } else {
@@ -291,8 +291,7 @@ impl GroupedList {
                     Line::styled(truncate(group, area.width), BOLD).render(row_area, buf);
                 }
                 HeadingOrRow::Row(index, row) => {
-                    let style = if *index == self.selected { SELECTED } else { row.style };
-                    draw_row(row, style, row_area, buf, clicks);
+                    draw_row(row, *index == self.selected, row_area, buf, clicks);
                 }
             }
         }
@@ -329,10 +328,18 @@ impl GroupedList {
     }
 }
 
-fn draw_row(row: &ListRow, style: Style, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+fn draw_row(
+    row: &ListRow,
+    is_selected: bool,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    // A browser extension that recolors the page can erase reverse video, but not a marker.
+    let (marker, style) = if is_selected { ('▸', SELECTED) } else { (' ', row.style) };
     let value_width = if row.value.is_empty() { 0 } else { display_width(&row.value) + 1 };
     let label = truncate(&row.label, area.width.saturating_sub(value_width + 1));
-    Line::styled(format!(" {label}"), style).render(area, buf);
+    Line::styled(format!("{marker}{label}"), style).render(area, buf);
     Line::from(row.value.as_str()).right_aligned().render(area, buf);
     if row.has_arrows {
         // One cell is hard to hit, so each arrow's target includes the blanks beside it.
@@ -346,7 +353,11 @@ fn draw_row(row: &ListRow, style: Style, area: Rect, buf: &mut Buffer, clicks: &
 
 fn fault_menu_list(menu: &FaultMenu, device: InputDevice) -> GroupedList {
     let rows = menu.rows().iter().map(|(binding, why_disabled)| ListRow {
-        group: binding.group.to_string(),
+        group: match device {
+            InputDevice::Keyboard => binding.group.to_string(),
+            // Headings would push the last rows off a phone's screen.
+            InputDevice::Touch => String::new(),
+        },
         label: match device {
             InputDevice::Keyboard => format!("[{}] {}", binding.key, binding.help),
             InputDevice::Touch => binding.help.to_owned(),

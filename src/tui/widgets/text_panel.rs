@@ -253,6 +253,9 @@ fn draw_choice(choice: &ChoiceRow, area: Rect, buf: &mut Buffer, clicks: &mut Cl
     let [digit_area, text_area] =
         Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)]).areas(area);
     draw_rows(wrap_line(&choice_paragraph(choice), text_area.width), text_area, buf);
+    if choice.is_selected && choice.grade.is_none() {
+        Line::from("▸").right_aligned().render(digit_area, buf);
+    }
     // Choices after the ninth have no digit key. They are picked by arrow keys or a click.
     if let Some(digit) = char::from_digit(number.into(), 10) {
         Span::styled(format!("[{digit}]"), BOLD).render(digit_area, buf);

@@ -1,6 +1,7 @@
 //! The menus that open as a *popup*: a frame over the dimmed screen.
 
 use itertools::iproduct;
+use paxoscope::tui::app::ClickTarget;
 use paxoscope::tui::widgets::MIN_SCREEN_SIZE;
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
@@ -46,7 +47,8 @@ fn popup_dims_the_screen_moves_nothing_and_takes_all_clicks() {
             }
         }
         for (area, target) in &after.clicks {
-            assert!(popup.contains(area.as_position()) || area.y == key_bar_y, "{target:?}");
+            let is_beside_popup = !popup.contains(area.as_position()) && area.y != key_bar_y;
+            assert_eq!(is_beside_popup, *target == ClickTarget::Backdrop, "{target:?}");
         }
     }
 }
