@@ -96,21 +96,41 @@ pub(crate) fn section_to_blocks(
                 y += 1;
                 continue;
             }
-            [] => (row_to_block(rows[y], section.has_aligned_columns), 1),
+            [] => (Block::Other(row_to_block(rows[y], section.has_aligned_columns)), 1),
             [(area, target)] => {
                 let button_rows = &rows[y..rows.len().min(area.bottom().into())];
                 let target_index = register_click_target(target.clone(), targets);
-                (button(button_rows, section.has_aligned_columns, target_index), button_rows.len())
+                let html = button(button_rows, section.has_aligned_columns, target_index);
+                (Block::Button(html), button_rows.len())
             }
-            _ => (button_group(rows[y], &row_targets, targets), 1),
+            _ => (Block::Other(button_group(rows[y], &row_targets, targets)), 1),
         };
         if std::mem::take(&mut needs_gap) {
-            blocks.push(row_to_block(&[], section.has_aligned_columns));
+            blocks.push(Block::Other(row_to_block(&[], section.has_aligned_columns)));
         }
         blocks.push(block);
         y += height;
     }
-    blocks
+    let share_columns = |block: &Block, next: &Block| {
+        section.has_short_buttons && matches!((block, next), (Block::Button(_), Block::Button(_)))
+    };
+    blocks.chunk_by(share_columns).map(in_two_columns).collect()
+}
+
+/// The HTML of one or more rows of a section.
+enum Block {
+    Button(String),
+    Other(String),
+}
+
+/// Returns the HTML of `blocks`, in two columns if there are several.
+fn in_two_columns(blocks: &[Block]) -> String {
+    let html: String =
+        blocks.iter().map(|(Block::Button(html) | Block::Other(html))| html.as_str()).collect();
+    if blocks.len() == 1 {
+        return html;
+    }
+    format!(r#"<div class="two-columns">{html}</div>"#)
 }
 
 /// Returns `row` as a row of a table, a heading, or a paragraph that the browser wraps.

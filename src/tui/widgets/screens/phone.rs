@@ -13,7 +13,7 @@
 
 use std::collections::BTreeMap;
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Layout, Rect, Size};
 use ratatui::text::{Line, Span};
@@ -30,7 +30,9 @@ use crate::tui::widgets::cluster::TableBorder;
 use crate::tui::widgets::header::verdict_spans;
 use crate::tui::widgets::sequence::in_panel::message_line;
 use crate::tui::widgets::status_lines::style_status_text;
-use crate::tui::widgets::text::{blank_buffer, buffer_to_string, draw_lines, highlight_notation};
+use crate::tui::widgets::text::{
+    blank_buffer, buffer_to_string, display_width, draw_lines, highlight_notation,
+};
 use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, FAULT, PLAIN};
 use crate::tui::widgets::{
     ClickAreas, STANDARD_SCREEN_SIZE, cluster, help, main_content, menu, panel, text_panel,
@@ -44,6 +46,8 @@ const PANEL_ROWS: u16 = 24;
 /// The height of a panel that lists steps. The current one is near the end of that list, so all of
 /// it has to fit below the cluster.
 const STEP_LIST_PANEL_ROWS: u16 = 9;
+/// A choice of this many characters fits a button of half a phone's width, in two lines.
+const MAX_SHORT_CHOICE_WIDTH: u16 = 26;
 
 /// A section of a phone's screen.
 pub struct PhoneSection {
@@ -53,6 +57,8 @@ pub struct PhoneSection {
     pub targets: ClickAreas,
     /// Whether its columns must stay aligned. Otherwise each row is a paragraph to be wrapped.
     pub has_aligned_columns: bool,
+    /// Whether its clickable rows are short enough to stand in two columns.
+    pub has_short_buttons: bool,
     /// The clamped scroll position, if this section is the tabbed panel. Pass it to
     /// [`App::set_panel_fit_and_scroll`].
     pub panel_scroll: Option<isize>,
@@ -61,15 +67,13 @@ pub struct PhoneSection {
     pub narrates_task_step: bool,
 }
 
-/// Returns the cluster drawn for `size`, or `None` if help, a picker, a blanked screen or the home
+/// Returns the cluster drawn for `size`, or `None` if help, a list, a blanked screen or the home
 /// screen takes its place. For a page of text, the buffer has no rows.
 pub fn render_cluster_if_visible(
     app: &App,
     (columns, rows): (u16, u16),
 ) -> Option<(Buffer, ClickAreas)> {
-    // A phone's keyboard leaves no room for both the cluster and a list.
-    let has_menu = matches!(app.overlay(), Some(Overlay::Help(_) | Overlay::Picker(_)));
-    if has_menu || app.is_screen_blanked() {
+    if is_cluster_replaced_by_menu(app) || app.is_screen_blanked() {
         return None;
     }
     let scene = app.scene_to_draw()?;
@@ -80,13 +84,29 @@ pub fn render_cluster_if_visible(
     if scene.has_code_or_log_panel() {
         size.height = rows.max(main_content::CodeAndLogPanels::height_with_boxes(&scene, size));
     }
-    let PhoneSection { mut rows, targets, .. } =
+    let PhoneSection { mut rows, mut targets, .. } =
         PhoneSection::render_fixed_width(size, |area, buf, clicks| {
             main_content::draw(&scene, area, buf, clicks);
         });
-    let height = buffer_to_string(&rows).lines().count() as u16;
-    rows.resize(Rect::new(0, 0, columns, height));
+    let text = buffer_to_string(&rows);
+    // The choices of a question need the blank rows above the boxes. Other screens keep them, so
+    // that a message that arrives there moves nothing.
+    let frame = app.session().and_then(Session::frame);
+    let top = match frame.and_then(|frame| frame.page_spec().question()) {
+        Some(_) => text.lines().take_while(|line| line.is_empty()).count(),
+        None => 0,
+    };
+    rows.content.drain(..top * usize::from(columns));
+    rows.resize(Rect::new(0, 0, columns, (text.lines().count() - top) as u16));
+    for (area, _) in &mut targets {
+        area.y = area.y.saturating_sub(top as u16);
+    }
     Some((rows, targets))
+}
+
+/// Returns `true` if the open menu is long, or has to share the screen with a phone's keyboard.
+const fn is_cluster_replaced_by_menu(app: &App) -> bool {
+    matches!(app.overlay(), Some(Overlay::Help(_) | Overlay::Picker(_) | Overlay::FaultMenu(_)))
 }
 
 /// Returns everything but the cluster and the keys. Aligned sections are `width` columns wide.
@@ -237,12 +257,11 @@ fn has_user_opened_panel(app: &App) -> bool {
 fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     let heading = app.heading();
     let frame = app.session().and_then(Session::frame);
-    // Omit the lesson's name in two cases: a task's instruction needs the room, and the student's
+    // Omit the lesson's name in two cases: a question or a task needs the room, and the student's
     // result already begins with that name.
-    let lesson = match frame {
-        Some(frame) if frame.task().is_some() || frame.shows_student_result() => String::new(),
-        Some(_) | None => heading.lesson,
-    };
+    let omits_lesson =
+        frame.is_some_and(|frame| frame.page_spec().is_exercise() || frame.shows_student_result());
+    let lesson = if omits_lesson { String::new() } else { heading.lesson };
     let deliveries_left =
         app.text_panel().and_then(|text| text.deliveries_left).unwrap_or_default();
     let parts = [&lesson, heading.earlier_work, &heading.position, &deliveries_left];
@@ -250,7 +269,14 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
         Some(scene) => Line::from(verdict_spans(scene, WIDTH_BEFORE_WRAPPING)),
         None => Line::from(parts.iter().filter(|part| !part.is_empty()).join(" · ")),
     };
-    let mut lines = vec![Line::styled(heading.title, BOLD), status];
+    let title = Span::styled(heading.title, BOLD);
+    let mut lines = if is_cluster_replaced_by_menu(app) {
+        Vec::new()
+    } else if omits_lesson {
+        vec![chain([title, Span::raw("  ")], status).collect()]
+    } else {
+        vec![title.into(), status]
+    };
     let warning = app.save_error().map(|error| format!("Not saved: {error}."));
     lines.extend(warning.map(|text| Line::styled(text, FAULT)));
     PhoneSection::from_paragraphs(lines)
@@ -293,9 +319,11 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Phon
                 Overlay::Help(_) => help::MIN_WIDTH_FOR_COLUMNS - 1,
                 _ => width.max(standard_width),
             };
-            PhoneSection::render_wrappable(Size::new(width, MAX_ROWS), |area, buf, clicks| {
+            let size = Size::new(width, MAX_ROWS);
+            let section = PhoneSection::render_wrappable(size, |area, buf, clicks| {
                 menu::draw_for_touch_screen(overlay, area, buf, clicks);
-            })
+            });
+            PhoneSection { has_short_buttons: matches!(overlay, Overlay::FaultMenu(_)), ..section }
         }
         (None, None) => {
             let size = Size::new(WIDTH_BEFORE_WRAPPING, MAX_ROWS);
@@ -311,6 +339,8 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Phon
 /// Returns the text of a lesson. Its grade and its explanation come first, because a long text
 /// would push them out of sight.
 fn lesson_text_section(text: TextPanel, width: u16) -> PhoneSection {
+    let has_short_buttons =
+        text.choices.iter().all(|choice| display_width(&choice.text) <= MAX_SHORT_CHOICE_WIDTH);
     let feedback =
         TextPanel { grade: text.grade, explanation: text.explanation, ..TextPanel::default() };
     let parts = [feedback, TextPanel { grade: None, explanation: String::new(), ..text }];
@@ -318,11 +348,12 @@ fn lesson_text_section(text: TextPanel, width: u16) -> PhoneSection {
         .each_ref()
         .map(|part| text_panel::text_and_choices_height(part, WIDTH_BEFORE_WRAPPING));
     let size = Size::new(WIDTH_BEFORE_WRAPPING, heights.into_iter().fold(0, u16::saturating_add));
-    PhoneSection::render_wrappable(size, |area, buf, clicks| {
+    let section = PhoneSection::render_wrappable(size, |area, buf, clicks| {
         for (part, area) in parts.iter().zip(Layout::vertical(heights).areas::<2>(area)) {
             text_panel::draw_text_and_choices(part, width, area, buf, clicks);
         }
-    })
+    });
+    PhoneSection { has_short_buttons, ..section }
 }
 
 fn panel_section(app: &App, scene: &Scene<'_>, width: u16) -> PhoneSection {
@@ -357,6 +388,7 @@ impl PhoneSection {
             rows,
             targets,
             has_aligned_columns: false,
+            has_short_buttons: false,
             panel_scroll: None,
             narrates_task_step: false,
         }
