@@ -40,7 +40,7 @@ pub struct Screen {
     pub scroll_target: Option<usize>,
     /// A button for each message that the user can pick, or each node that a prompt offers.
     pub messages: Vec<String>,
-    /// The buttons that a touch screen always shows.
+    /// The buttons that are always in sight.
     pub toolbar: Vec<String>,
     /// The other buttons, which "•••" reveals.
     pub menu: Vec<String>,
@@ -54,6 +54,7 @@ pub struct Screen {
 
 /// A clickable rectangle, measured in cells.
 #[derive(Serialize, Clone, Copy, Debug)]
+#[serde(rename_all = "camelCase")]
 pub struct ClickArea {
     /// The leftmost column.
     pub x: u16,
@@ -65,6 +66,8 @@ pub struct ClickArea {
     pub height: u16,
     /// The number to report in [`Event::Click`](crate::Event::Click).
     pub target: usize,
+    /// Whether it is outlined under the pointer. The backdrop of a popup is not.
+    pub has_outline: bool,
 }
 
 /// Returns the screen, and the meaning of each click, indexed by [`ClickArea::target`]. If the user
@@ -110,6 +113,7 @@ pub(crate) fn render(
         y: area.y,
         width: area.width,
         height: area.height,
+        has_outline: target != ClickTarget::Backdrop,
         target: html::register_click_target(target, &mut targets),
     });
     let (toolbar, menu) = toolbar::buttons(app);

@@ -16,6 +16,7 @@ const LESSON = readFileSync(LESSON_FILE, "utf8")
 const MAX_CLICKS = 300
 
 const DESKTOP = { viewport: { width: 1440, height: 800 } }
+const LAPTOP = { viewport: { width: 1366, height: 650 } }
 const touchScreen = (width, height) => ({ viewport: { width, height }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 })
 const PHONE = touchScreen(390, 664)
 const TALL_PHONE = touchScreen(390, 844)
@@ -144,8 +145,8 @@ test("a student taps from the home screen to a copied result", async () => {
   await tap(page, "Start here")
   await playToResult(page, async () => {
     const primary = await page.innerText("#toolbar .primary")
-    if (/tap an answer/i.test(primary)) return page.tap("#text button")
-    if (!/tap a message/i.test(primary)) return page.tap("#toolbar .primary")
+    if (/pick an answer/i.test(primary)) return page.tap("#text button")
+    if (!/pick a message/i.test(primary)) return page.tap("#toolbar .primary")
     await tap(page, /hint|show a step/i)
   })
   await page.tap("#copy")
@@ -439,25 +440,33 @@ for (const [name, device] of Object.entries({ phone: PHONE, "phone-landscape": P
   })
 }
 
-// Returns, for every built-in task, its URL `fragment` and the `ending` of its instruction.
-function builtInTasks() {
+// Returns the `source` and the URL `fragment` of every built-in page, and whether it `isInMainCourse`.
+function builtInPages() {
   const folder = fileURLToPath(new URL("../../lessons", import.meta.url))
   return readdirSync(folder).filter(name => name.endsWith(".ron")).flatMap(name => {
-    const pages = readFileSync(join(folder, name), "utf8").split(/^\s*Page\(/m)
-    return [...pages.entries()].filter(([, source]) => source.includes("kind: Task(")).map(([number, source]) => ({
-      fragment: `#${name.replace(".ron", "")}/${number}`,
-      ending: source.match(/say: "((?:[^"\\]|\\.)*)"/)[1].replace(/[*`\\]/g, "").slice(-20),
-    }))
+    const [header, ...pages] = readFileSync(join(folder, name), "utf8").split(/^\s*Page\(/m)
+    const isInMainCourse = /track: (intro|course)/.test(header)
+    return pages.map((source, index) => ({ source, fragment: `#${name.replace(".ron", "")}/${index + 1}`, isInMainCourse }))
   })
+}
+
+const mainCoursePages = kind => builtInPages().filter(page => page.isInMainCourse && page.source.includes(`kind: ${kind}(`))
+
+// Returns, for every built-in task, its URL `fragment` and the `ending` of its instruction.
+function builtInTasks() {
+  return builtInPages().filter(({ source }) => source.includes("kind: Task(")).map(({ source, fragment }) => ({
+    fragment,
+    ending: source.match(/say: "((?:[^"\\]|\\.)*)"/)[1].replace(/[*`\\]/g, "").slice(-20),
+  }))
 }
 
 // Asserts that all of `paragraph` can be read without scrolling.
 async function assertReadable(paragraph) {
   const isReadable = await paragraph.evaluate(element => {
     const text = element.closest("#text")
-    const scrollHint = text.classList.contains("has-more") ? getComputedStyle(text, "::after").height : 0
+    const scrollHint = document.getElementById("moreText").offsetHeight
     const [inner, outer] = [element.getBoundingClientRect(), text.getBoundingClientRect()]
-    return inner.top >= outer.top && inner.bottom <= outer.bottom - parseFloat(scrollHint)
+    return inner.top >= outer.top && inner.bottom <= outer.bottom - scrollHint
   })
   assert(isReadable, `"${await paragraph.innerText()}" is cut off`)
 }
@@ -550,7 +559,7 @@ test("phone: a seventh and an eighth message are in sight too", async () => {
 
 test("phone: messages that don't fit leave room for a mistake, and say that there are more", async () => {
   const page = await open("#raft/3", { ...PHONE, reducedMotion: "reduce" })
-  await page.locator("#messages.has-more").waitFor()
+  await page.locator("#moreMessages").waitFor()
   await tap(page, "p1a")
   await assertReadable(page.locator("#text p", { hasText: "B needs two votes" }))
 })
@@ -619,9 +628,9 @@ test("phone: the fault menu crashes the node that is tapped", async () => {
 test("phone: text that is cut off says so until it is scrolled to its end", async () => {
   const page = await open("#sandbox", PHONE)
   await press(page, "?")
-  await page.locator("#text.has-more").waitFor()
+  await page.locator("#moreText").waitFor()
   await page.locator("#text").evaluate(text => text.scrollTo(0, text.scrollHeight))
-  await page.locator("#text:not(.has-more)").waitFor()
+  await page.locator("#moreText").waitFor({ state: "hidden" })
 })
 
 test("a tablet gets the full screen and a toolbar", async () => {
@@ -630,4 +639,139 @@ test("a tablet gets the full screen and a toolbar", async () => {
   await waitForText(page, "[Space] step")
   await waitForText(page, "step 1")
   await screenshot(page, "tablet")
+})
+
+// Runs in the browser. Returns what a finger can't bring into sight, or undefined.
+function findPartOutOfReach() {
+  const [canvas, grid, bar] = ["canvas", "grid", "bar"].map(id => document.getElementById(id))
+  const contains = (outer, inner) => inner.top > outer.top - 1 && inner.bottom < outer.bottom + 1
+    && inner.left > outer.left - 1 && inner.right < outer.right + 1
+  const screen = new DOMRect(0, 0, visualViewport.width, visualViewport.height)
+  const frame = canvas.getBoundingClientRect()
+  const canScroll = getComputedStyle(canvas).overflowY === "auto" && frame.height > screen.height / 2
+  if (!contains(screen, frame) || !contains(frame, grid.getBoundingClientRect()) && !canScroll) return "the cluster"
+  if (!contains(screen, bar.getBoundingClientRect())) return "the toolbar"
+}
+
+for (const [width, height] of [[390, 664], [360, 600], [750, 342]]) {
+  const device = { ...touchScreen(width, height), reducedMotion: "reduce" }
+
+  test(`${width}x${height}: the whole cluster is within reach on every question and task`, async () => {
+    const page = await open("", device)
+    const exercises = ["Question", "Task"].flatMap(mainCoursePages)
+    assert(exercises.length >= 80)
+    for (const { fragment } of exercises) {
+      await page.goto(site.url + fragment)
+      assert.equal(await page.evaluate(findPartOutOfReach), undefined, fragment)
+    }
+  })
+
+  test(`${width}x${height}: the whole cluster is within reach while many messages are in flight`, async () => {
+    for (const keys of ["> p L 0", "v", "! Enter B", "> n L 0 A 0 Enter", "t >"]) {
+      const page = await open("#sandbox", device)
+      await press(page, ...keys.split(" "))
+      for (let step = 0; step < 40; step++) {
+        assert.equal(await page.evaluate(findPartOutOfReach), undefined, `${keys}, step ${step}`)
+        await press(page, "Space")
+      }
+    }
+  })
+}
+
+// Returns how many buttons of the text are cut off or covered, by more than their padding.
+const countHiddenButtons = page => page.locator("#text button").evaluateAll(buttons => buttons.filter(button => {
+  const { x, width, bottom } = button.getBoundingClientRect()
+  return !button.contains(document.elementFromPoint(x + width / 2, bottom - 9))
+}).length)
+
+test("phone: a question shows all its choices, or says that there are more", async context => {
+  const page = await open("", PHONE)
+  const questions = mainCoursePages("Question")
+  const cutOff = []
+  for (const { fragment } of questions) {
+    await page.goto(site.url + fragment)
+    if (await countHiddenButtons(page) === 0) continue
+    await waitForText(page, "more choices", "#moreText")
+    cutOff.push(fragment)
+  }
+  context.diagnostic(`Of ${questions.length} questions, these need scrolling: ${cutOff}`)
+  // The exact number depends on the system's font.
+  assert(cutOff.length <= questions.length / 10)
+})
+
+test("phone: a tap on the hint scrolls, and doesn't pick the choice below it", async () => {
+  const page = await open("#preemption/6", touchScreen(750, 300))
+  await tapInSight(page.locator("#moreText"))
+  assert(await page.locator("#text").evaluate(text => text.scrollTop) > 0)
+  await press(page, "End")
+  await waitForText(page, "Page 6, skipped", "#text")
+})
+
+for (const [name, device] of Object.entries({ phone: PHONE, "phone-landscape": touchScreen(750, 342) })) {
+  test(`${name}: taps on the hint lead to the last message`, async () => {
+    const page = await open("#sandbox", { ...device, reducedMotion: "reduce" })
+    await press(page, ">", "p", "L", "0", "End")
+    for (let taps = 0; taps < 5 && await page.isVisible("#moreMessages"); taps++) {
+      await tapInSight(page.locator("#moreMessages"))
+      await page.evaluate(() => new Promise(requestAnimationFrame))
+    }
+    await waitForText(page, "L0 is preempted", "#text")
+    await tapInSight(page.locator("#messages button").last())
+  })
+}
+
+test("phone: the fault menu shows all its entries", async () => {
+  const page = await open("#sandbox", PHONE)
+  await tap(page, "faults")
+  await waitForText(page, "crash a node", "#text")
+  assert.equal(await countHiddenButtons(page), 0)
+})
+
+test("laptop: the primary button stays under the pointer, and the toolbar takes one row", async () => {
+  const page = await open("#introduction", LAPTOP)
+  const { x, y, width, height } = await page.locator("#toolbar .primary").boundingBox()
+  const center = [x + width / 2, y + height / 2]
+  await playToResult(page, async () => {
+    assert(await page.evaluate(at => document.elementFromPoint(...at).matches(".primary"), center))
+    assert((await page.locator("#bar").boundingBox()).height < 42)
+    if (await page.isEnabled("#toolbar .primary")) await page.mouse.click(...center)
+    else await press(page, "PageDown")
+  })
+})
+
+test("laptop: Space takes a step after a click on a button", async () => {
+  const page = await open("#sandbox", LAPTOP)
+  await page.click("#more")
+  await press(page, "Space")
+  await waitForText(page, "step 1")
+  await page.click("#more")
+  await screenshot(page, "desktop-menu")
+  await page.locator("#menu button", { hasText: "forward" }).click()
+  await page.click("[aria-label=back]")
+  await press(page, "Space")
+  await waitForText(page, "step 2")
+})
+
+test("laptop: the choice under the pointer is outlined, and the space beside it is no target", async () => {
+  const page = await open("#introduction/4", LAPTOP)
+  const [x, y] = await positionOf(page, "All three.")
+  await page.mouse.move(x, y)
+  const outline = await page.locator("#outline").boundingBox()
+  assert(outline.x < x && x < outline.x + outline.width && outline.y < y && y < outline.y + outline.height)
+  await page.mouse.click(x + 400, y)
+  assert(!await page.isVisible("#outline"))
+  assert.doesNotMatch(await gridText(page), /WRONG/)
+})
+
+test("in an iframe, the page takes the focus only when it is clicked", async () => {
+  const page = await open("")
+  const body = `<p style="height: 2000px">Week 5</p><iframe src="/#introduction" width="900" height="620"></iframe>`
+  await page.route("**/course", route => route.fulfill({ contentType: "text/html", body }))
+  await page.goto(`${site.url}course`)
+  const frame = page.frameLocator("iframe")
+  await waitForText(frame, "1 of 14")
+  assert.deepEqual(await page.evaluate(() => [scrollY, document.activeElement.tagName]), [0, "BODY"])
+  await frame.locator("#toolbar .primary").click()
+  await press(page, "Space")
+  await waitForText(frame, "2 of 14")
 })

@@ -564,7 +564,10 @@ fn broken_file_leaves_the_open_lesson_and_its_stored_version_alone() {
 #[test]
 fn primary_button_makes_progress_but_never_chooses_for_the_user() {
     for (link, keys, label) in [
-        ("#fixture/2", "esc", "tap a message"),
+        ("#fixture/2", "esc", "pick a message"),
+        ("#fixture/2", "tab", "close the panel"),
+        ("#introduction", "i R 0", "close the panel"),
+        ("#sandbox", "tab", "step"),
         ("#lost-message/3", "esc", "resend"),
         ("#stable-storage/4", "esc", "your move"),
         ("#stable-storage/4", "c", "cancel"),
@@ -582,6 +585,32 @@ fn primary_button_makes_progress_but_never_chooses_for_the_user() {
         let primary_button = phone.response.screen.toolbar.last().unwrap();
         assert_eq!(strip_tags(primary_button), label, "{link} {keys}");
     }
+}
+
+#[test]
+fn break_is_on_the_toolbar_while_it_is_offered() {
+    let mut phone = Browser::default().open("#sandbox").on_phone();
+    for (keys, is_offered) in [("space", false), ("! enter", true), ("B", false)] {
+        phone.press(keys);
+        assert_eq!(phone.response.screen.toolbar.concat().contains("break"), is_offered);
+    }
+}
+
+#[test]
+fn overflow_menu_keeps_its_order_when_a_leader_is_elected() {
+    let mut tab = Browser::default().open("#sandbox");
+    let before = strip_tags(&tab.response.screen.menu.join(" "));
+    tab.press(">");
+    assert_eq!(strip_tags(&tab.response.screen.menu.join(" ")), before);
+}
+
+#[test]
+fn back_button_steps_back_beside_a_panel_that_cannot_be_closed() {
+    let mut tab = Browser::default().open("#sandbox");
+    tab.send(Event::Resize(Layout::Full { sandbox_size: (132, 30), slide_size: (100, 24) }));
+    tab.press("space tab");
+    tab.tap("←");
+    assert_eq!(tab.step_number(), 0);
 }
 
 #[test]
