@@ -82,7 +82,7 @@ fn shell_examples_succeed() {
                 arguments.push("--help");
             }
             ["new-lesson", file, ..] => _ = fs::remove_file(dir.path().join(file)),
-            ["slides" | "lesson" | "sandbox" | "--ascii" | "run.ron", ..] => {
+            ["slides" | "lesson" | "sandbox" | "--ascii" | "--mouse" | "run.ron", ..] => {
                 arguments.push("--plain");
             }
             _ => {}
