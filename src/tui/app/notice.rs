@@ -4,7 +4,7 @@ use super::input::Key;
 use crate::engine::narration::VoteGrid;
 
 /// The text of a notice, which ↑ and ↓ scroll if it doesn't fit. The default is no notice.
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(crate) struct Notice {
     text: Option<String>,
     /// The votes that the text is about, if it is the model checker's "No" to them.

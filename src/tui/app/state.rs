@@ -140,10 +140,11 @@ impl App {
     /// Handles a mouse click or a tap.
     #[must_use]
     pub fn handle_click(&mut self, target: &ClickTarget) -> Vec<Effect> {
-        match target {
-            ClickTarget::Key(key) => return self.handle_key(*key),
-            ClickTarget::Backdrop => return self.handle_key(Key::Esc),
-            _ => {}
+        if let ClickTarget::Key(key) = target {
+            return self.handle_key(*key);
+        }
+        if *target == ClickTarget::Backdrop || self.unreachable_votes().is_some() {
+            return self.handle_key(Key::Esc);
         }
         self.handle_input(|app| {
             let command = match app.overlay() {
@@ -157,6 +158,8 @@ impl App {
     /// Returns what a click on `target` means while no overlay is open.
     fn command_for_click(&self, target: &ClickTarget) -> Result<Option<AppCommand>, InputError> {
         Ok(match target {
+            // The lesson must not go on behind the panel that hides its text.
+            ClickTarget::Message(_) if self.is_text_hidden_by_panel() => Some(AppCommand::Cancel),
             ClickTarget::Message(envelope) => {
                 Some(self.workspace.session()?.command_for_click_on(envelope)?)
             }
@@ -170,16 +173,26 @@ impl App {
         })
     }
 
-    /// Handles a turn of the mouse wheel, which stands for `arrow`, the key ↑ or ↓. People turn it
-    /// out of habit, so it is no error if there is nothing to select.
+    /// Handles a turn of the mouse wheel, in the direction of `arrow`, the key ↑ or ↓. People turn it
+    /// out of habit, so it scrolls a list, a notice or an open panel, but selects no answer or
+    /// message.
     #[must_use]
     pub fn handle_wheel(&mut self, arrow: Key) -> Vec<Effect> {
-        let notice = self.notice.clone();
-        let effects = self.handle_key(arrow);
-        if self.notice.is_rejection() && self.notice.text() != notice.text() {
-            self.notice = notice;
+        let shows_list = match self.overlay() {
+            Some(overlay) => overlay.is_list(),
+            None => self
+                .session()
+                .and_then(Session::frame)
+                .is_some_and(|frame| frame.shows_student_result()),
+        };
+        if shows_list {
+            return self.handle_key(arrow);
         }
-        effects
+        let has_scrolled_notice = self.notice.scroll(arrow);
+        if !has_scrolled_notice && self.panel.size() != PanelSize::Automatic {
+            self.panel.scroll_by(if arrow == Key::Up { -1 } else { 1 });
+        }
+        Vec::new()
     }
 
     /// Inserts pasted text into the active input field. If there is none, it opens the command line
@@ -870,6 +883,12 @@ impl App {
     /// which then waits.
     const fn is_session_covered(&self) -> bool {
         self.overlay().is_some() || self.unreachable_votes().is_some() || self.is_screen_blanked
+    }
+
+    /// Returns `true` if a phone shows the panel in place of a lesson's text.
+    fn is_text_hidden_by_panel(&self) -> bool {
+        let is_in_lesson = self.session().and_then(Session::guide).is_some();
+        is_in_lesson && self.input_device == InputDevice::Touch && self.panel.can_close()
     }
 
     fn checker_verdict_if_at_start(&self) -> Option<String> {

@@ -228,6 +228,10 @@ fn draw_choices(choices: &[ChoiceRow], mut area: Rect, buf: &mut Buffer, clicks:
             Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
         shown = choices_in_sight(choices, area.as_size());
         let marker = format!("+{} more (↑↓)", choices.len() - shown.len());
+        clicks.push((
+            Rect { width: display_width(&marker), ..last_row },
+            ClickTarget::Key(Key::Down),
+        ));
         Line::styled(marker, DIM).render(last_row, buf);
     }
     // A click in the empty space to the right of the choices must not count as an answer.

@@ -8,8 +8,8 @@ use ratatui::layout::Position;
 use crate::common::screen::Tui;
 
 use crate::tui::fixtures::{
-    DrawnScreen, EVERY_SCREEN, QUESTION_PAGE, cluster, for_each_sampled_lesson_frame, sample_page,
-    sandbox, sandbox_after,
+    DrawnScreen, EVERY_SCREEN, QUESTION_PAGE, TASK_PAGE, cluster, for_each_sampled_lesson_frame,
+    sample_page, sandbox, sandbox_after,
 };
 
 #[test]
@@ -211,13 +211,18 @@ fn autoplay_waits_behind_unreachable_votes_until_a_click_closes_them() {
 }
 
 #[test]
-fn wheel_selects_in_a_list_and_does_nothing_on_a_page() {
-    let mut tui = sample_page(1);
-    let page = tui.text();
-    _ = tui.app.handle_wheel(Key::Down);
-    assert_eq!(tui.text(), page);
-    _ = tui.press("f").app.handle_wheel(Key::Down);
-    assert_eq!(tui.text(), sample_page(1).press("f down").text());
+fn wheel_scrolls_lists_and_panels_and_does_nothing_elsewhere() {
+    let is_changed_by_wheel = |tui: &mut Tui| {
+        let (before, _) = tui.draw();
+        _ = tui.app.handle_wheel(Key::Down);
+        tui.draw().0 != before
+    };
+    for page in [1, QUESTION_PAGE, TASK_PAGE] {
+        assert!(!is_changed_by_wheel(&mut sample_page(page)));
+    }
+    for keys in ["f", "o", "!", "i L 0"] {
+        assert!(is_changed_by_wheel(sandbox().press(keys)), "{keys}");
+    }
 }
 
 #[test]

@@ -71,6 +71,11 @@ impl Overlay {
         self.text_input().is_none() && !matches!(self, Self::Help(_))
     }
 
+    /// Returns `true` for a menu with rows to select.
+    pub(super) const fn is_list(&self) -> bool {
+        matches!(self, Self::FaultMenu(_) | Self::Picker(_) | Self::Options(_))
+    }
+
     /// Returns the overlay's input field, if it has one.
     pub fn text_input(&self) -> Option<&TextInput> {
         match self {

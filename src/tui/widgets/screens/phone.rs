@@ -156,6 +156,7 @@ pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
             rows.extend(unnumbered_messages(&scene).map(Some));
             Some(message_list_section(&scene, &rows))
         }
+        None if app.unreachable_votes().is_some() => None,
         None if is_in_task(app) => {
             // The solution may need a message without a digit, such as a tenth one.
             let scene = app.scene()?;
@@ -286,7 +287,10 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
 fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     let chosen_headline = scene.and_then(|scene| scene.chosen_headline.as_ref());
     let mut lines = Vec::from_iter(chosen_headline.map(|text| highlight_notation(text, PLAIN)));
-    for line in app.status_lines(scene) {
+    let mut status_lines = app.status_lines(scene);
+    // At the end, the reason why a tap was refused could be out of sight.
+    status_lines.sort_by_key(|line| line.topic != StatusLineTopic::Notice);
+    for line in status_lines {
         let text = match line.topic {
             StatusLineTopic::Next | StatusLineTopic::Note => {
                 format!("{} {}", line.topic.label(), line.text)
