@@ -699,9 +699,11 @@ test("phone: a question shows all its choices, or says that there are more", asy
   assert(cutOff.length <= questions.length / 10)
 })
 
-test("phone: a tap on the hint scrolls, and doesn't pick the choice below it", async () => {
+test("phone: taps on the hint scroll, and not even one too many picks a choice", async () => {
   const page = await open("#preemption/6", touchScreen(750, 300))
-  await tapInSight(page.locator("#moreText"))
+  await waitForText(page, "more choices", "#moreText")
+  const { x, y, width, height } = await page.locator("#moreText").boundingBox()
+  for (let taps = 0; taps < 5; taps++) await page.touchscreen.tap(x + width / 2, y + height / 2)
   assert(await page.locator("#text").evaluate(text => text.scrollTop) > 0)
   await press(page, "End")
   await waitForText(page, "Page 6, skipped", "#text")
@@ -711,6 +713,7 @@ for (const [name, device] of Object.entries({ phone: PHONE, "phone-landscape": t
   test(`${name}: taps on the hint lead to the last message`, async () => {
     const page = await open("#sandbox", { ...device, reducedMotion: "reduce" })
     await press(page, ">", "p", "L", "0", "End")
+    await page.locator("#moreMessages").waitFor()
     for (let taps = 0; taps < 5 && await page.isVisible("#moreMessages"); taps++) {
       await tapInSight(page.locator("#moreMessages"))
       await page.evaluate(() => new Promise(requestAnimationFrame))
@@ -737,6 +740,16 @@ test("laptop: the primary button stays under the pointer, and the toolbar takes 
     if (await page.isEnabled("#toolbar .primary")) await page.mouse.click(...center)
     else await press(page, "PageDown")
   })
+})
+
+test("laptop: a second click on Autoplay pauses", async () => {
+  const page = await open("#roles/3", LAPTOP)
+  await press(page, "t")
+  const { x, y } = await page.locator("#toolbar button", { hasText: "autoplay" }).boundingBox()
+  for (const label of ["pause", "step"]) {
+    await page.mouse.click(x + 10, y + 10)
+    await waitForText(page, label, "#toolbar .primary")
+  }
 })
 
 test("laptop: Space takes a step after a click on a button", async () => {

@@ -588,6 +588,28 @@ fn primary_button_makes_progress_but_never_chooses_for_the_user() {
 }
 
 #[test]
+fn tap_in_the_picture_does_not_advance_a_lesson_behind_a_panel() {
+    let open = || Browser::default().open("#introduction").on_phone();
+    for area in open().response.screen.areas.iter().filter(|area| area.height == 1) {
+        let mut phone = open();
+        let page = phone.text();
+        phone.tap("panels");
+        let mut areas = phone.response.screen.areas.iter();
+        let message = areas.find(|other| (other.x, other.y) == (area.x, area.y)).unwrap();
+        phone.send(Event::Click(message.target));
+        assert_eq!(phone.text(), page);
+    }
+}
+
+#[test]
+fn refusal_comes_before_the_narration_on_a_phone() {
+    let mut phone = Browser::default().open("#sandbox").on_phone();
+    phone.press("space h");
+    let text = phone.text();
+    assert!(text.find("No link is cut").unwrap() < text.find("L0 starts").unwrap());
+}
+
+#[test]
 fn break_is_on_the_toolbar_while_it_is_offered() {
     let mut phone = Browser::default().open("#sandbox").on_phone();
     for (keys, is_offered) in [("space", false), ("! enter", true), ("B", false)] {
@@ -597,10 +619,10 @@ fn break_is_on_the_toolbar_while_it_is_offered() {
 }
 
 #[test]
-fn overflow_menu_keeps_its_order_when_a_leader_is_elected() {
+fn overflow_menu_keeps_its_places_after_an_election_and_a_crash() {
     let mut tab = Browser::default().open("#sandbox");
     let before = strip_tags(&tab.response.screen.menu.join(" "));
-    tab.press(">");
+    tab.press("> c A 0");
     assert_eq!(strip_tags(&tab.response.screen.menu.join(" ")), before);
 }
 
