@@ -1,5 +1,6 @@
 //! Whole screens, which arrange the other widgets for a terminal, a phone or a screen reader.
 
+pub mod description;
 pub(super) mod home;
 pub mod phone;
 pub mod plain_text;
