@@ -38,7 +38,8 @@ fn file_opens_without_a_subcommand() {
         ("--plain deck.ron", "First"),
         ("deck.ron/2 --plain", "Second"),
     ] {
-        assert!(run(&dir, line).out.starts_with(title), "{line}");
+        // The first line says how to use line mode.
+        assert!(run(&dir, line).out.lines().nth(1).unwrap().starts_with(title), "{line}");
     }
     assert_refused(&dir, "missing.ron", "missing.ron: no such file");
     assert_refused(&dir, "sandbx", "'sandbox'");

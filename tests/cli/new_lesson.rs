@@ -336,7 +336,7 @@ fn copy_that_keeps_the_id_is_listed_and_reported() {
         }
     }
     assert_eq!(run(&["lesson"]).out.matches("quiz ").count(), 2);
-    assert_eq!(picker().matches("Quiz  same id").count(), 2);
+    assert_eq!(picker().matches("  Quiz: same id").count(), 2);
 }
 
 #[test]

@@ -58,9 +58,9 @@ fn faq_search_lists_the_matches_and_opens_one_only_on_enter() {
     assert_in_order(
         &output,
         &[
-            &format!("\n> {question}\n"),
-            &format!("\n{question}\n\nA chosen command never changes. "),
-            &format!("> {question}, step "),
+            &format!(": {question}\n"),
+            &format!("{question}\nA chosen command never changes. "),
+            &format!("> {question}\n"),
         ],
     );
 }
@@ -68,7 +68,7 @@ fn faq_search_lists_the_matches_and_opens_one_only_on_enter() {
 #[test]
 fn faq_matches_are_listed_as_nearest_questions() {
     let output = run_plain(&["sandbox"], "/ Does my landlord allow a toaster under the lease?\n");
-    assert_in_order(&output, &["Nearest questions\n> "]);
+    assert_in_order(&output, &["Nearest questions\n", "Selected, 1 of "]);
 }
 
 #[test]
@@ -143,7 +143,7 @@ fn key_and_target_can_share_a_line() {
 fn selected_menu_row_is_marked() {
     assert_in_order(
         &run_plain(&["sandbox"], "f\ndown\n"),
-        &["\n> [c] crash", "\n  [c] crash", "\n> [r] restart"],
+        &["Selected, 1 of 18: [c] crash", "\n  [r] restart", "> Selected, 2 of 18: [r] restart"],
     );
 }
 
@@ -151,7 +151,7 @@ fn selected_menu_row_is_marked() {
 fn lesson_opens_at_the_requested_page() {
     let lesson = &built_in_lessons()[0];
     let output = run_plain(&["lesson", &format!("{}/3", lesson.id)], "");
-    assert!(output.starts_with(lesson.pages[2].title.as_str()), "{output}");
+    assert!(output.lines().nth(1).unwrap().starts_with(lesson.pages[2].title.as_str()), "{output}");
 }
 
 #[test]
@@ -197,4 +197,15 @@ fn line_after_a_refused_action_is_a_key_again() {
 fn buyers_are_printed_with_their_responses() {
     let output = run_plain(&["lesson", "introduction/6"], "");
     assert_in_order(&output, &["C0: command Ann, response ticket", "C1: command Bob, waiting"]);
+}
+
+#[test]
+fn output_says_how_to_type_keys_and_then_only_what_is_new_until_esc() {
+    let output = run_plain(&["lesson", "preemption/3"], "1\n3\nesc\n");
+    let answers: Vec<_> = output.split("\n> ").collect();
+    assert!(answers[0].starts_with("Type a key or its name"), "{output}");
+    assert!(answers[1].starts_with("Wrong.") && answers[2].starts_with("Wrong."), "{output}");
+    for part in ["two reports", "Acceptor A0", "Keys:"] {
+        assert!(!answers[2].contains(part) && answers[3].contains(part), "{part}: {output}");
+    }
 }

@@ -873,10 +873,16 @@ impl App {
     /// Returns `true` if the screen is changing without input, so that [`Self::tick`] must be
     /// called for every redraw.
     pub fn needs_frequent_ticks(&self) -> bool {
+        self.is_playing_or_searching() || self.animator.is_running()
+    }
+
+    /// Returns `true` during autoplay, a plot's animation or a search. Unlike the animation of a
+    /// step, these have an outcome that is not known yet.
+    pub fn is_playing_or_searching(&self) -> bool {
         let is_searching = matches!(self.overlay(), Some(Overlay::Search(_)));
         let is_playing = !self.is_session_covered()
             && self.session().is_some_and(Session::changes_without_input);
-        is_searching || is_playing || self.animator.is_running()
+        is_searching || is_playing
     }
 
     /// Returns `true` while an overlay, a notice's popup or the blank screen hides the session,

@@ -172,6 +172,15 @@ fn format_step_position(history: &RunHistory<'_>) -> String {
 /// Returns the warning labels for enabled bugs, unusual quorums and save errors.
 fn warning_spans(app: &App, history: &RunHistory<'_>) -> Vec<Span<'static>> {
     let mut spans = Vec::new();
+    if let Some(label) = rule_change_label(history) {
+        spans.extend([Span::raw("  "), label]);
+    }
+    spans.extend(save_warning_spans(app));
+    spans
+}
+
+/// Returns the label for enabled bugs or unusual quorums, if there are any.
+pub(super) fn rule_change_label(history: &RunHistory<'_>) -> Option<Span<'static>> {
     let context = history.world().context();
     if !context.is_correct_paxos() {
         let text = match context.options.bugs.len() {
@@ -180,14 +189,14 @@ fn warning_spans(app: &App, history: &RunHistory<'_>) -> Vec<Span<'static>> {
             _ if !context.quorums_intersect() => "unsafe quorums".to_owned(),
             _ => "modified protocol".to_owned(),
         };
-        spans.extend([Span::raw("  "), Span::styled(text, FAULT.patch(BOLD))]);
+        Some(Span::styled(text, FAULT.patch(BOLD)))
     } else if context.options.phase1_quorum.or(context.options.phase2_quorum).is_some() {
         let [first, second] =
             [Phase::One, Phase::Two].map(|phase| history.world().current_quorum(phase).size());
-        spans.push(Span::raw(format!("  quorums {first}, {second}")));
+        Some(Span::raw(format!("quorums {first}, {second}")))
+    } else {
+        None
     }
-    spans.extend(save_warning_spans(app));
-    spans
 }
 
 fn save_warning_spans(app: &App) -> Vec<Span<'static>> {

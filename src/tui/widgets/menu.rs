@@ -147,8 +147,8 @@ pub(super) fn draw_for_touch_screen(
     }
 }
 
-/// Returns the list in `overlay` as text for screen readers, or `None` if it isn't a menu.
-pub(super) fn menu_as_plain_text(overlay: &Overlay) -> Option<String> {
+/// Returns the title, the selection and the rows of `overlay` in words, or `None` if it isn't a menu.
+pub(super) fn menu_as_plain_text(overlay: &Overlay) -> Option<(String, String, Vec<String>)> {
     list_of(overlay, InputDevice::Keyboard).map(|list| list.to_plain_text())
 }
 
@@ -297,18 +297,22 @@ impl GroupedList {
         }
     }
 
-    /// Returns the whole list, neither scrolled nor truncated. `>` marks the selected row.
-    fn to_plain_text(&self) -> String {
-        let mut lines = vec![self.title.clone()];
-        lines.extend(self.columns().into_iter().flatten().map(|item| match item {
+    /// Returns the title, the selection, and all headings and rows, neither scrolled nor truncated.
+    fn to_plain_text(&self) -> (String, String, Vec<String>) {
+        let row_text = |row: &ListRow| match row.value.trim_matches(['◂', '▸', ' ']) {
+            "" => row.label.clone(),
+            value => format!("{}: {value}", row.label),
+        };
+        let (number, count) = (self.selected + 1, self.rows.len());
+        let selection = match self.rows.get(self.selected) {
+            Some(row) => format!("Selected, {number} of {count}: {}", row_text(row)),
+            None => "The list is empty.".to_owned(),
+        };
+        let lines = self.columns().into_iter().flatten().map(|item| match item {
             HeadingOrRow::Heading(group) => group.to_owned(),
-            HeadingOrRow::Row(index, row) => {
-                let marker = if index == self.selected { '>' } else { ' ' };
-                let line = format!("{marker} {}  {}", row.label, row.value);
-                line.trim_end().to_owned()
-            }
-        }));
-        lines.join("\n")
+            HeadingOrRow::Row(_, row) => format!("  {}", row_text(row)),
+        });
+        (self.title.clone(), selection, lines.collect())
     }
 
     fn height(&self) -> u16 {

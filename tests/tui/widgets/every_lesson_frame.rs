@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use paxoscope::engine::narration::ProcessGroup;
 use paxoscope::engine::protocol::ProcessId;
 use paxoscope::engine::sim::{Action, Detail, FieldValue, ProcessField, process_fields};
@@ -209,19 +210,22 @@ fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
     let keys = "page-down\n".repeat(frames.len() - 1);
     let output =
         with_stdin(directory.path(), &["--plain", "lesson", &lesson.id], keys.as_bytes()).out;
-    let mut rest = output.as_str();
+    let mut answers = output.split_inclusive("\n> ");
     let mut problems = Vec::new();
+    // Within a page, a line is printed only when it differs from what was printed last.
+    let mut printed = String::new();
     for (index, expected) in frames.iter().enumerate() {
-        let next_prompt =
-            frames.get(index + 1).and_then(|next| rest.find(&format!("\n> {}", next.title)));
-        let (text, after) = rest.split_at(next_prompt.map_or(rest.len(), |end| end + 1));
-        rest = after;
-        // A process is printed only when it differs from what was printed last.
-        let printed = &output[..output.len() - rest.len()];
-        let found = expected.problems(text, |change| {
-            let name = format!("{}: ", change.process);
-            let latest = printed.lines().rfind(|line| line.starts_with(&name));
-            latest.is_some_and(|line| change.is_in(line))
+        if index > 0 && frames[index - 1].name != expected.name {
+            printed.clear();
+        }
+        printed += answers.next().unwrap();
+        // The order is not that of the screen, because the feedback on an answer comes first.
+        let texts = [&expected.title].into_iter().chain(&expected.paragraphs);
+        let text = texts.filter(|text| printed.contains(text.as_str())).join("\n");
+        let found = expected.problems(&text, |change| {
+            let is_about_process =
+                |line: &&str| line.split(' ').nth(1) == Some(&format!("{}:", change.process));
+            printed.lines().rfind(is_about_process).is_some_and(|line| change.is_in(line))
         });
         let name = &expected.name;
         problems.extend(found.iter().map(|problem| format!("{name} in line mode: {problem}")));

@@ -4,7 +4,6 @@ use itertools::{Itertools, chain};
 use paxoscope::engine::syntax::{Lesson, PageKind, strip_markdown};
 use paxoscope::lesson::FrameKind;
 use paxoscope::tui::app::{App, Key, Session};
-use paxoscope::tui::widgets::screens::plain_text;
 use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::style::{Color, Modifier};
 
@@ -49,8 +48,7 @@ fn task_whose_goal_is_out_of_reach_is_done_and_not_solved() {
     tui.enter("j", "fool a careful leader");
     tui.press_until("page-down", 20, |tui| !tui.is_in_task());
     tui.shows("✓ DONE").does_not_show("SOLVED");
-    let lines = plain_text::body_lines(&tui.app);
-    assert!(lines.iter().any(|line| line == "Task done."), "{lines:?}");
+    assert!(tui.description().starts_with("Task done."), "{}", tui.description());
 }
 
 /// Returns `true` if the words of `markdown` are on the screen in order. The grid of votes may be

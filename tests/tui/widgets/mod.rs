@@ -5,6 +5,7 @@ mod cluster_view;
 mod colors;
 mod crashed_and_outdated_nodes;
 mod dense_screens;
+mod description;
 mod emphasis;
 mod every_lesson_frame;
 mod exercise_feedback;

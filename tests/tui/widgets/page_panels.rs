@@ -5,7 +5,6 @@ use paxoscope::engine::narration::ViewOptions;
 use paxoscope::engine::narration::pseudocode::{ExecutedLine, LineStatus, executed_handlers};
 use paxoscope::engine::sim::{Setup, State};
 use paxoscope::tui::scene::picture::Prominence;
-use paxoscope::tui::widgets::screens::plain_text;
 use paxoscope::tui::widgets::{self, Overflow, STANDARD_SCREEN_SIZE};
 
 use crate::common::random_run::Schedule;
@@ -73,7 +72,7 @@ fn code_and_picture_are_about_the_same_message() {
 fn code_is_shown_in_plain_output_on_a_phone_and_after_the_users_own_steps() {
     let mut tui = Tui::pages(LATE_P1A);
     let has_code = |text: &str| text.contains("p1b(ballot_num");
-    assert!(has_code(&plain_text::body_lines(&tui.app).join("\n")));
+    assert!(has_code(&tui.description()));
     let (phone, _) =
         widgets::screens::phone::render_cluster_if_visible(&tui.app, (40, 12)).unwrap();
     assert!(has_code(&widgets::buffer_to_string(&phone)));
@@ -182,6 +181,6 @@ fn plain_output_lists_the_messages_of_a_diagram_even_if_the_last_step_is_hidden(
         r#"Page(title: "T", say: "S", panels: [sequence], hides_last_step: true,
         setup: ["elect L0; deliver all"])"#,
     );
-    let text = plain_text::body_lines(&tui.app).join("\n");
+    let text = tui.description();
     assert!(text.contains("A2 receives p1a(0.0) from L0"), "{text}");
 }

@@ -1,104 +1,208 @@
-//! The screen in words.
+//! The screen in words, for screen readers. Line mode (`--plain`) and the web page both use it.
+//!
+//! ```text
+//! Wrong. An acceptor never waits.           the feedback on the last input
+//! A late request, 6 of 13                   the heading, or else the open menu
+//! A0 adopts ballot 0.1.                     the narration
+//! What does A1 do?                          the body: a lesson's text and choices,
+//! Acceptor A1: ballot_num 0.1               the picture, and the panels
+//! Keys: 1-3 try again, left back, …         the keys
+//! ```
+//!
+//! The *description* is all of that. An *announcement* is the part of it that is new. Both are made
+//! of *passages*: one or more lines that are announced together if any of them has changed.
 
+use itertools::{Itertools, chain};
+
+use super::picture_in_words::{describe_picture, describe_votes};
 use super::plain_text;
-use crate::engine::narration::{SafetyStatus, join_with_and, narrate_step, progress_wordings};
-use crate::engine::sim::{Detail, Envelope, Notation};
-use crate::tui::app::App;
-use crate::tui::scene::picture::{ClientView, MessageState, MessageView, NodeView};
-use crate::tui::scene::{MainContent, Scene, StatusLineTopic};
+use crate::engine::narration::{SafetyStatus, narrate_step, progress_wordings};
+use crate::engine::sim::{Action, Notation, Step};
+use crate::tui::app::{App, KeyAvailability, KeyHint, SaveFileKey, Session};
+use crate::tui::scene::{Scene, StatusLine, StatusLineTopic};
+use crate::tui::widgets::header::rule_change_label;
 
-const MAX_LISTED_MESSAGES: usize = 20;
-
-/// The most steps that are narrated per line of input. Violations are always announced.
+/// The most steps that one announcement narrates. Violations are always announced.
 const MAX_NARRATED_STEPS: u32 = 30;
 
-/// What earlier output has said. Each part is printed again only when it changes.
+/// Says what has changed on the screen since its previous announcement.
 #[derive(Default)]
-pub struct AlreadyPrinted {
+pub struct Announcer {
+    latest: Description,
+}
+
+impl Announcer {
+    /// Returns the lines that are new, in reading order. On another page or in another run, that is
+    /// everything but the keys that still do the same.
+    pub fn announce(&mut self, app: &App) -> Vec<String> {
+        let old = std::mem::replace(&mut self.latest, Description::of(app));
+        let new = &self.latest;
+        let mut known = if new.place == old.place { old.passages().collect() } else { Vec::new() };
+        // Two steps in a row can have the same narration, as when a duplicate is delivered.
+        if new.step != old.step {
+            known.retain(|passage| !old.narration.contains(passage));
+        }
+        let is_new = |passage: &&String| !known.contains(passage);
+        let skipped_steps = if new.place.is_in_same_session_as(&old.place) {
+            narrate_steps_after(old.step, app)
+        } else {
+            Vec::new()
+        };
+        let keys = list_keys(new.keys.iter().filter(|key| !old.keys.contains(key)));
+        to_lines(chain!(
+            new.notice.iter().filter(|_| new.notice != old.notice),
+            chain!(&new.feedback, &new.heading).filter(is_new),
+            &skipped_steps,
+            chain!(&new.narration, &new.body).filter(is_new),
+            &keys,
+        ))
+    }
+
+    /// Like [`Self::announce`], after the user's input. A key that is refused twice gets its reason
+    /// twice.
+    pub fn answer_input(&mut self, app: &App) -> Vec<String> {
+        self.latest.notice = None;
+        self.announce(app)
+    }
+
+    /// Leaves the steps so far out of the next announcement, such as those that autoplay has taken.
+    pub fn skip_steps(&mut self, app: &App) {
+        self.latest.step = step_number(app);
+    }
+
+    /// Returns all lines of the screen as it was at the latest announcement.
+    pub fn description(&self) -> Vec<String> {
+        let keys = list_keys(self.latest.keys.iter());
+        to_lines(chain(self.latest.passages(), &keys))
+    }
+}
+
+/// The passages of one screen, in reading order.
+#[derive(Default)]
+struct Description {
+    place: Place,
     step: u32,
-    processes: Vec<String>,
-    verdicts: Option<String>,
+    notice: Option<String>,
+    feedback: Vec<String>,
+    heading: Vec<String>,
+    narration: Vec<String>,
+    body: Vec<String>,
+    keys: Vec<String>,
 }
 
-impl From<&Scene<'_>> for AlreadyPrinted {
-    fn from(scene: &Scene<'_>) -> Self {
+/// Identifies a page or a run. The default is the home screen.
+#[derive(Default, PartialEq, Eq)]
+struct Place {
+    session_count: usize,
+    file: Option<SaveFileKey>,
+    page: Option<usize>,
+}
+
+impl Place {
+    fn of(app: &App) -> Self {
         Self {
-            step: scene.history.run.step_number(),
-            processes: describe_processes(scene),
-            verdicts: describe_verdicts(scene),
+            session_count: app.workspace().sessions().len(),
+            file: app.workspace().current_save_file_key().cloned(),
+            page: app.session().and_then(Session::frame).map(|frame| frame.page),
         }
+    }
+
+    fn is_in_same_session_as(&self, other: &Self) -> bool {
+        self.session_count == other.session_count && self.file == other.file
     }
 }
 
-/// Returns the screen in words, without what is already `printed`.
-pub fn describe_screen(app: &App, printed: &AlreadyPrinted) -> String {
-    let scene = app.scene();
-    let mut parts = vec![describe_header(app, scene.as_ref())];
-    parts.extend(app.save_error().iter().map(|error| format!("Not saved: {error}.")));
-    if let Some(scene) = &scene {
-        parts.extend(intermediate_step_narrations(scene, printed.step));
-    }
-    parts.extend(app.status_lines(scene.as_ref()).into_iter().map(|line| match line.topic {
-        StatusLineTopic::Next | StatusLineTopic::Note => {
-            format!("{} {}", line.topic.label(), line.text)
+impl Description {
+    fn of(app: &App) -> Self {
+        if app.is_screen_blanked() {
+            let notice = "The screen is blank. Any key brings it back.".to_owned();
+            return Self { notice: Some(notice), ..Self::default() };
         }
-        StatusLineTopic::Violation => {
-            scene.as_ref().map_or(line.text, describe_last_step_violations)
-        }
-        StatusLineTopic::Caption => format!("Caption: {}", line.text),
-        _ => line.text,
-    }));
-    if let Some(scene) = &scene {
-        parts.extend(
-            describe_verdicts(scene).filter(|verdicts| printed.verdicts.as_ref() != Some(verdicts)),
+        let scene = app.scene();
+        let scene = scene.as_ref();
+        let mut status_lines = app.status_lines(scene);
+        let notice = status_lines.pop_if(|line| line.topic == StatusLineTopic::Notice);
+        let feedback = chain!(
+            app.unreachable_votes().into_iter().flat_map(describe_votes),
+            app.text_panel().as_ref().and_then(plain_text::feedback_passage),
+            app.save_error().map(|error| format!("Not saved: {error}.")),
         );
-        if let (MainContent::Plot(plotted_interval), Some(clock)) =
-            (scene.main_content, scene.history.run.clock())
-        {
-            parts.push(plotted_interval.caption(clock).join(", "));
+        let hints = app.key_hints().into_iter();
+        let hints = hints.filter(|hint| hint.availability == KeyAvailability::Available);
+        Self {
+            place: Place::of(app),
+            step: step_number(app),
+            notice: notice.map(|line| line.text),
+            feedback: feedback.collect(),
+            heading: match app.overlay() {
+                Some(overlay) => plain_text::overlay_passages(overlay),
+                None => vec![describe_header(app, scene)],
+            },
+            narration: status_lines.into_iter().map(|line| describe_status(line, scene)).collect(),
+            body: describe_body(app, scene),
+            keys: hints.map(|hint| describe_key(&hint)).collect(),
         }
-        parts.extend(
-            describe_processes(scene).into_iter().filter(|line| !printed.processes.contains(line)),
-        );
-        parts.extend(describe_messages_in_flight(scene));
     }
-    parts.extend(plain_text::body_lines(app));
-    let keys: Vec<String> =
-        app.key_hints().into_iter().map(|hint| format!("{} {}", hint.keys, hint.label)).collect();
-    parts.push(keys.join(", "));
-    parts.retain(|part| !part.is_empty());
-    // Remove the invisible characters that tell the full screen how to color commands.
-    parts.join("\n").replace(Notation::is_mark, "")
+
+    fn passages(&self) -> impl Iterator<Item = &String> {
+        chain!(&self.notice, &self.feedback, &self.heading, &self.narration, &self.body)
+    }
+}
+
+fn step_number(app: &App) -> u32 {
+    app.session().map_or(0, |session| session.run().step_number())
+}
+
+/// Splits `passages` into lines, without the invisible characters that color a command's name.
+fn to_lines<'a>(passages: impl Iterator<Item = &'a String>) -> Vec<String> {
+    let lines = passages.flat_map(|passage| passage.lines()).filter(|line| !line.trim().is_empty());
+    lines.map(|line| line.replace(Notation::is_mark, "")).collect()
+}
+
+/// Returns the title, and then the page of a lesson, or else the step, the virtual time and any
+/// violation.
+fn describe_header(app: &App, scene: Option<&Scene<'_>>) -> String {
+    let heading = app.heading();
+    let mut parts = vec![heading.title, heading.earlier_work.to_owned(), heading.position];
+    if let Some(scene) = scene.filter(|_| app.session().and_then(Session::guide).is_none()) {
+        parts.push(format!("step {}", scene.history.run.step_number()));
+        parts.extend(scene.history.now.map(|now| format!("{:.2} s", now.as_secs_f64())));
+        if scene.safety != SafetyStatus::Holds {
+            parts.push(scene.safety.label(scene.history.view));
+        }
+    }
+    parts.iter().filter(|part| !part.is_empty()).join(", ")
+}
+
+fn describe_status(line: StatusLine, scene: Option<&Scene<'_>>) -> String {
+    use StatusLineTopic::{Caption, Chosen, Explanation, Last, Next, Note, Notice, Violation};
+    match line.topic {
+        Next | Note => format!("{} {}", line.topic.label(), line.text),
+        Violation => scene.map_or(line.text, describe_last_step_violations),
+        Caption => format!("Caption: {}", line.text),
+        Last | Chosen(_) | Explanation | Notice => line.text,
+    }
 }
 
 /// Returns a line for each violation of the last step. The status line has only the first.
 fn describe_last_step_violations(scene: &Scene<'_>) -> String {
-    let lines: Vec<_> = scene
-        .history
-        .run
-        .last_step()
-        .into_iter()
-        .flat_map(|step| scene.history.describe_violations_of(step))
-        .map(|violation| format!("Violation: {violation}"))
-        .collect();
-    lines.join("\n")
+    let last_step = scene.history.run.last_step().into_iter();
+    let violations = last_step.flat_map(|step| scene.history.describe_violations_of(step));
+    violations.map(|violation| format!("Violation: {violation}")).join("\n")
 }
 
-/// Returns the title, the page or step, the virtual time, and whether an invariant is violated.
-fn describe_header(app: &App, scene: Option<&Scene<'_>>) -> String {
-    let heading = app.heading();
-    let mut parts = vec![heading.title, heading.earlier_work.to_owned(), heading.position];
-    if let Some(scene) = scene {
-        parts.push(format!("step {}", scene.history.run.step_number()));
-        parts.extend(scene.history.now.map(|now| format!("{:.2} s", now.as_secs_f64())));
-        let status = scene.safety;
-        let is_in_lesson = app.text_panel().is_some();
-        if !is_in_lesson && !matches!(status, SafetyStatus::Holds) {
-            parts.push(status.label(scene.history.view));
-        }
-    }
-    parts.retain(|part| !part.is_empty());
-    parts.join(", ")
+fn describe_body(app: &App, scene: Option<&Scene<'_>>) -> Vec<String> {
+    let Some(scene) = scene else {
+        return if app.overlay().is_some() { Vec::new() } else { plain_text::home_passages(app) };
+    };
+    chain!(
+        app.text_panel().as_ref().map(plain_text::lesson_text_passages).unwrap_or_default(),
+        rule_change_label(&scene.history).map(|label| format!("Rules: {label}")),
+        describe_verdicts(scene),
+        describe_picture(scene),
+        plain_text::panel_passages(app, scene),
+    )
+    .collect()
 }
 
 /// Returns a line such as "Safety: safe. Progress: can decide.", if the scene shows both verdicts.
@@ -112,106 +216,69 @@ fn describe_verdicts(scene: &Scene<'_>) -> Option<String> {
 
 /// When one input has taken many steps, narrates each step after `last_narrated_step`, with its
 /// violations. The newest step is left out, because a status line narrates it.
-fn intermediate_step_narrations(scene: &Scene<'_>, last_narrated_step: u32) -> Vec<String> {
-    if !scene.narration.iter().any(|line| line.topic.is_last_step()) {
+fn narrate_steps_after(last_narrated_step: u32, app: &App) -> Vec<String> {
+    let narrates_last_step =
+        |scene: &Scene<'_>| scene.narration.iter().any(|line| line.topic.is_last_step());
+    let Some(Scene { history, .. }) = app.scene().filter(narrates_last_step) else {
         return Vec::new();
-    }
-    let newest_step = scene.history.run.step_number();
-    let first_narrated = newest_step.saturating_sub(MAX_NARRATED_STEPS).max(last_narrated_step) + 1;
+    };
+    let frame = app.session().and_then(Session::frame);
+    // The steps that set up a question or a task could give its answer away.
+    let last_hidden_step = match frame {
+        Some(frame) if frame.is_exercise() => frame.run.step_number(),
+        Some(frame) => frame.first_step_of_page.saturating_sub(1),
+        None => 0,
+    };
+    let is_shown = |step: &Step| match &step.action {
+        _ if frame.is_none() => true,
+        Action::SetOption(_) => false,
+        action => {
+            action.envelope().is_none_or(|envelope| history.view.shows_message(envelope))
+                && action.actors().into_iter().all(|actor| history.view.shows_process(actor))
+        }
+    };
+    let first = last_narrated_step.max(last_hidden_step) + 1;
+    let newest = history.run.step_number();
+    let first_narrated = first.max(newest.saturating_sub(MAX_NARRATED_STEPS) + 1);
     let mut lines = Vec::new();
-    if first_narrated > last_narrated_step + 1 {
-        lines.push(format!(
-            "Steps {} to {} are not narrated.",
-            last_narrated_step + 1,
-            first_narrated - 1
-        ));
+    if first_narrated > first {
+        lines.push(format!("Steps {first} to {} are not narrated.", first_narrated - 1));
     }
-    for number in last_narrated_step + 1..newest_step {
-        let Some(step) = scene.history.run.step_at(number) else {
-            break;
+    for number in first..newest {
+        let Some(step) = history.run.step_at(number).filter(|step| is_shown(step)) else {
+            continue;
         };
         if number >= first_narrated {
-            lines.push(narrate_step(scene.history.view, step));
+            lines.push(narrate_step(history.view, step));
         }
-        let violations = scene.history.describe_violations_of(step).into_iter();
+        let violations = history.describe_violations_of(step).into_iter();
         lines.extend(violations.map(|text| format!("Violation at step {number}: {text}")));
     }
     lines
 }
 
-/// Returns one line per message that is in flight or has just been lost. If there are too many, the
-/// most prominent are kept, in their original order. `>` marks the message that Space delivers.
-fn describe_messages_in_flight(scene: &Scene<'_>) -> Vec<String> {
-    let mut listed: Vec<_> = scene.picture.messages.iter().enumerate().collect();
-    listed.retain(|(_, message)| message.state != MessageState::JustDelivered);
-    let omitted = listed.len().saturating_sub(MAX_LISTED_MESSAGES);
-    // `Prominence` sorts the most prominent first.
-    listed.sort_by_key(|(_, message)| message.prominence);
-    listed.truncate(MAX_LISTED_MESSAGES);
-    listed.sort_by_key(|(index, _)| *index);
-    let lines = listed.iter().map(|(_, message)| describe_message(scene, message));
-    let rest = (omitted > 0).then(|| format!("+{omitted} more"));
-    lines.chain(rest).collect()
+fn list_keys<'a>(mut keys: impl Iterator<Item = &'a String>) -> Option<String> {
+    let list = keys.join(", ");
+    (!list.is_empty()).then(|| format!("Keys: {list}"))
 }
 
-fn describe_message(scene: &Scene<'_>, message: &MessageView<'_>) -> String {
-    let Envelope { from, to, message: payload } = message.envelope;
-    let marker = if message.is_next { ">" } else { "-" };
-    let digit = message.digit.filter(|_| scene.picture.shows_digits);
-    let digit = digit.map_or(String::new(), |digit| format!("{digit} "));
-    let text = scene.history.view.notation(Detail::Full).message(payload);
-    let rejection = message.rejected_ballot.map(|ballot| format!(" rejects {ballot}"));
-    let rejection = rejection.unwrap_or_default();
-    let state_suffix = match message.state {
-        MessageState::LinkCut | MessageState::ReceiverDown => " (held)",
-        MessageState::JustLost => " (lost)",
-        MessageState::Deliverable | MessageState::JustDelivered => "",
+/// Returns the key of `hint` and its label. A screen reader skips most punctuation, and says `H` as
+/// it says `h`, so such keys are spelled out.
+fn describe_key(hint: &KeyHint) -> String {
+    let name = match hint.keys.as_str() {
+        "?" => "question mark",
+        "!" => "exclamation mark",
+        "/" => "slash",
+        ":" => "colon",
+        ">" => "greater-than sign",
+        "+/-" => "plus or minus sign",
+        "←" => "left",
+        "←→" => "left or right",
+        "↑↓" => "up or down",
+        "PgDn" => "page-down",
+        // Of several keys that do the same, one is enough.
+        keys => keys.split_once('/').map_or(keys, |(first, _)| first),
     };
-    format!("{marker} {digit}{from} to {to}: {text}{rejection}{state_suffix}")
-}
-
-fn describe_processes(scene: &Scene<'_>) -> Vec<String> {
-    let notation = scene.history.view.notation(Detail::Full);
-    let clients =
-        scene.picture.clients.iter().filter_map(|client| describe_client(notation, client));
-    clients.chain(scene.picture.nodes.iter().map(describe_node)).collect()
-}
-
-/// Returns `None` for a client that has no command.
-fn describe_client(notation: Notation, client: &ClientView<'_>) -> Option<String> {
-    let (command, _) = client.command?;
-    let status = match client.response {
-        Some(result) => format!("response {}", notation.result(result)),
-        None => "waiting".to_owned(),
-    };
-    Some(format!("{}: command {command}, {status}", client.name.process))
-}
-
-fn describe_node(node: &NodeView) -> String {
-    let fields_if_crashed = &node.stored_and_lost_fields;
-    let mut details = match fields_if_crashed {
-        None => Vec::from_iter(node.status_wordings.first().cloned()),
-        Some((fields_on_disk, _)) if fields_on_disk.is_empty() => {
-            vec!["crashed with nothing on disk".to_owned()]
-        }
-        Some((fields_on_disk, _)) => {
-            vec![format!("crashed with {} on disk", join_with_and(fields_on_disk))]
-        }
-    };
-    details.extend(node.tally.as_ref().map(ToString::to_string));
-    if let Some((detector, time_left)) = node.election_countdown {
-        details.push(format!("times out in {} ms", time_left.as_millis()));
-        details.push(format!("unanswered pings: {}", detector.unanswered_pings));
-    }
-    for field in &node.fields {
-        let values: Vec<_> = field.values.iter().map(|(text, _)| text.as_str()).collect();
-        let values = if values.is_empty() { "empty".to_owned() } else { values.join(" ") };
-        let older = if field.omitted > 0 {
-            format!("{} older, then ", field.omitted)
-        } else {
-            String::new()
-        };
-        details.push(format!("{} {older}{values}{}", field.field, field.suffix));
-    }
-    format!("{}: {}", node.name.process, details.join(", "))
+    let is_capital = name.parse().is_ok_and(char::is_uppercase);
+    format!("{}{name} {}", if is_capital { "capital " } else { "" }, hint.label)
 }

@@ -21,6 +21,7 @@ use crate::tui::widgets::theme::{BOLD, DIM, SELECTED};
 use crate::tui::widgets::{ClickAreas, cluster};
 
 const TAGLINE: &str = "Paxos Made Moderately Complex, one message at a time.";
+pub(super) const SELECTION_MARKER: &str = "▸ ";
 const MAX_WIDTH: u16 = 84;
 const MAX_HEIGHT: u16 = 30;
 /// Minimum height for blank rows between the items.
@@ -78,7 +79,7 @@ pub(super) fn menu_lines(app: &App) -> Vec<Line<'static>> {
 
 fn item_line(app: &App, item: HomeItem) -> Line<'static> {
     let (marker, style) = if item == app.home().selected_item() {
-        ("▸ ", SELECTED.patch(BOLD))
+        (SELECTION_MARKER, SELECTED.patch(BOLD))
     } else {
         ("  ", BOLD)
     };

@@ -3,5 +3,6 @@
 pub mod description;
 pub(super) mod home;
 pub mod phone;
-pub mod plain_text;
+mod picture_in_words;
+mod plain_text;
 pub(super) mod run;

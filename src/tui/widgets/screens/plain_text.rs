@@ -1,104 +1,144 @@
-//! The open menu, the tabbed panel or the lesson's text as plain lines. These are for *line mode*
-//! (`--plain`), which prints text for screen readers instead of drawing.
+//! The menus, the panels and a lesson's text, as passages of the screen's
+//! [description](super::description).
+//!
+//! A selection has a passage of its own, so that moving it announces nothing but the new row.
 
-use itertools::chain;
+use itertools::{Itertools, chain};
 use ratatui::layout::Size;
 use ratatui::text::Line;
 
 use super::home;
 use crate::engine::narration::describe_upcoming_action;
 use crate::engine::syntax::{PagePanel, strip_markdown};
-use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, TextInput};
+use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, PanelTab, TextInput, TextPanel};
 use crate::tui::scene::{MainContent, RunHistory, Scene};
+use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
 use crate::tui::widgets::main_content::CodeAndLogPanels;
 use crate::tui::widgets::panel::{cost_table_lines, tab_lines};
 use crate::tui::widgets::{help, menu};
 
 /// The size for which a panel is laid out. Its height limits how many steps are listed.
 const PANEL_SIZE: Size = Size::new(100, 24);
+/// Fits five slots.
+const LOG_GRID_WIDTH: u16 = 27;
 
-/// Returns what the screen shows besides the cluster, the narration and the keys.
-pub fn body_lines(app: &App) -> Vec<String> {
-    let to_strings = |lines: Vec<Line<'_>>| {
-        lines.iter().map(|line| line.to_string().trim_end_matches(['─', ' ']).to_owned()).collect()
-    };
-    match (app.overlay(), app.scene()) {
-        (Some(Overlay::Help(help_overlay)), _) => to_strings(help::lines(help_overlay.page())),
-        // Show any text that the command line already holds, because Enter would submit it.
-        (Some(overlay @ Overlay::CommandLine(line)), _) => {
-            let text = overlay.text_input().map(TextInput::text).filter(|text| !text.is_empty());
-            Vec::from_iter(text.map(|text| format!("{}{text}", line.prompt())))
+pub(super) fn home_passages(app: &App) -> Vec<String> {
+    let menu = to_passage(&home::menu_lines(app)).replace(home::SELECTION_MARKER, "  ");
+    let selected = app.home().selected_item().label(app.workspace().library());
+    vec![menu, format!("Selected: {selected}")]
+}
+
+/// Returns the contents of `overlay`, without its explanation, which is in the status lines.
+pub(super) fn overlay_passages(overlay: &Overlay) -> Vec<String> {
+    let typed = overlay.text_input().map(TextInput::text).unwrap_or_default();
+    let (title, selection, rows) = menu::menu_as_plain_text(overlay).unwrap_or_default();
+    match overlay {
+        Overlay::Help(help) => {
+            vec![format!("Help: {}\n{}", help.page(), to_passage(&help::lines(help.page())))]
         }
-        (Some(overlay), _) => {
-            let mut lines = Vec::from_iter(menu::menu_as_plain_text(overlay));
-            if let Overlay::Picker(picker) = overlay {
-                lines.push(strip_markdown(&picker.selected_detail()));
-            }
-            lines
+        Overlay::CommandLine(line) => {
+            let default = line.default_input().filter(|_| typed.is_empty());
+            vec![format!("{}{}", line.prompt(), default.as_deref().unwrap_or(typed))]
         }
-        (None, None) => to_strings(home::menu_lines(app)),
-        (None, Some(scene)) => {
-            let mut lines = lesson_text_lines(app);
-            if let MainContent::SequenceOrCosts(frame) = scene.main_content {
-                if frame.panels.contains(&PagePanel::Sequence) {
-                    lines.extend(sequence_diagram_as_sentences(&scene, frame.first_step_of_page));
-                }
-                if frame.panels.contains(&PagePanel::Costs) {
-                    lines.extend(to_strings(cost_table_lines(&scene.history, PANEL_SIZE.height)));
-                }
-            }
-            lines.extend(to_strings(CodeAndLogPanels::lines(&scene, PANEL_SIZE.width)));
-            if app.panel_state().size() != PanelSize::Automatic {
-                lines.extend(to_strings(tab_lines(
-                    &scene.history,
-                    *app.panel_state(),
-                    &mut 0,
-                    app.input_device(),
-                    PANEL_SIZE,
-                )));
-            }
-            lines
+        Overlay::Picker(picker) => {
+            let filter = match overlay.text_input() {
+                Some(_) if typed.is_empty() => "Type to filter the list.".to_owned(),
+                Some(_) => format!("Filter: {typed}"),
+                None => String::new(),
+            };
+            // The rows are one passage, because a filter that only removes some is news too.
+            vec![
+                title,
+                filter,
+                selection,
+                strip_markdown(&picker.selected_detail()),
+                rows.join("\n"),
+            ]
         }
+        Overlay::FaultMenu(_) | Overlay::Options(_) => chain([title, selection], rows).collect(),
+        Overlay::TargetPrompt(_) | Overlay::Search(_) => Vec::new(),
     }
 }
 
-/// Describes the steps from `first_step` on. Returns nothing if the narration already reports the
-/// last step.
-fn sequence_diagram_as_sentences(scene: &Scene<'_>, first_step: u32) -> Vec<String> {
-    if scene.narration.iter().any(|line| line.topic.is_last_step()) {
-        return Vec::new();
+/// Returns the panels of a lesson's page, and then the tabbed panel if the user has opened it.
+pub(super) fn panel_passages(app: &App, scene: &Scene<'_>) -> Vec<String> {
+    let history = &scene.history;
+    let mut passages = Vec::new();
+    if let MainContent::SequenceOrCosts(frame) = scene.main_content {
+        if frame.panels.contains(&PagePanel::Sequence) {
+            passages.extend(sequence_diagram_as_sentences(history, frame.first_step_of_page));
+        }
+        if frame.panels.contains(&PagePanel::Costs) {
+            passages.push(to_passage(&cost_table_lines(history, PANEL_SIZE.height)));
+        }
     }
-    let RunHistory { run, view, .. } = scene.history;
+    if scene.shows_log_grid {
+        let size = Size::new(LOG_GRID_WIDTH, min_log_grid_height(history));
+        passages.push(to_passage(&log_grid(history, size).lines));
+    }
+    passages.push(to_passage(&CodeAndLogPanels::lines(scene, PANEL_SIZE.width)));
+    if app.panel_state().size() != PanelSize::Automatic {
+        passages.extend(tabbed_panel_passages(app, history));
+    }
+    passages
+}
+
+fn tabbed_panel_passages(app: &App, history: &RunHistory<'_>) -> Vec<String> {
+    let panel = *app.panel_state();
+    let lines = || tab_lines(history, panel, &mut 0, app.input_device(), PANEL_SIZE);
+    let contents = match panel.tab() {
+        PanelTab::Sequence => {
+            let first_step = history.run.step_number().saturating_sub(PANEL_SIZE.height.into()) + 1;
+            sequence_diagram_as_sentences(history, first_step)
+        }
+        PanelTab::Events => lines().chunks(1).map(to_passage).collect(),
+        PanelTab::Code | PanelTab::State | PanelTab::Costs | PanelTab::Log => {
+            vec![to_passage(&lines())]
+        }
+    };
+    chain([format!("Panel: {}", panel.tab())], contents).collect()
+}
+
+/// Joins `lines`, without the rules that follow headings.
+fn to_passage(lines: &[Line<'_>]) -> String {
+    lines.iter().map(|line| line.to_string().trim_end_matches(['─', ' ']).to_owned()).join("\n")
+}
+
+/// Describes the steps from `first_step` on, except for those of hidden messages.
+fn sequence_diagram_as_sentences(history: &RunHistory<'_>, first_step: u32) -> Vec<String> {
+    let RunHistory { run, view, .. } = *history;
     (first_step..=run.step_number())
         .filter_map(|number| run.step_at(number))
         .filter(|step| step.action.envelope().is_some_and(|envelope| view.shows_message(envelope)))
         .map(|step| describe_upcoming_action(view, &step.before.world, &step.action))
+        .map(|sentence| format!("Diagram: {sentence}"))
         .collect()
 }
 
-fn lesson_text_lines(app: &App) -> Vec<String> {
-    let Some(text) = app.text_panel() else {
-        return Vec::new();
-    };
-    let choice_line = |choice: &ChoiceRow| {
-        let marker = if choice.is_selected { '>' } else { ' ' };
-        let grade = choice.grade.map(|grade| format!(" ({grade})")).unwrap_or_default();
-        format!("{marker} [{}] {}{grade}", choice.number, strip_markdown(&choice.text))
-    };
+/// Returns the grade of `text` with its explanation, or its hint.
+pub(super) fn feedback_passage(text: &TextPanel) -> Option<String> {
     let grade = text.grade.map(|grade| match grade {
         Grade::Right => "Right.".to_owned(),
         Grade::Wrong => "Wrong.".to_owned(),
         Grade::Mistake => "Mistake.".to_owned(),
         Grade::Solved | Grade::EndOfImpossibleTask => format!("Task {grade}."),
     });
-    let [prose, explanation] =
-        [&text.markdown, &text.explanation].map(|markdown| strip_markdown(markdown));
-    let mut lines: Vec<_> = if explanation.is_empty() {
-        chain(grade, [prose]).collect()
-    } else {
-        chain!([prose], grade, [explanation]).collect()
+    let explanation = (!text.explanation.is_empty()).then(|| strip_markdown(&text.explanation));
+    chain(grade, explanation).reduce(|grade, explanation| format!("{grade} {explanation}"))
+}
+
+/// Returns `text` and its choices, without its [feedback](feedback_passage).
+pub(super) fn lesson_text_passages(text: &TextPanel) -> Vec<String> {
+    let describe = |choice: &ChoiceRow| {
+        let grade = choice.grade.map(|grade| format!(" ({grade})")).unwrap_or_default();
+        format!("Choice {}: {}{grade}", choice.number, strip_markdown(&choice.text))
     };
-    lines.extend(text.choices.iter().map(choice_line));
-    lines.extend(text.deliveries_left);
-    lines
+    let selected = text.choices.iter().find(|choice| choice.is_selected && !text.has_feedback());
+    chain!(
+        [strip_markdown(&text.markdown)],
+        text.choices.iter().map(describe),
+        selected.map(|choice| format!("Selected: {}", describe(choice))),
+        text.deliveries_left.clone(),
+    )
+    .collect()
 }

@@ -1,0 +1,199 @@
+//! The picture of a [`Scene`] in words, as passages of the screen's [description](super::description).
+//!
+//! ```text
+//! Leader L0: active true, ballot_num 0.0, proposals ⟨1, A⟩            a box
+//! Slot 1, ballot 0.0: A is accepted by A0 and A1. It is chosen.       a row of the vote grid
+//! Message 3, L0 to A2: p2a(⟨0.0, 1, A⟩)                               a message, with its digit
+//! ```
+//!
+//! The words come from what the widgets draw, so they hide what the picture hides.
+
+use itertools::{Itertools, chain, izip};
+
+use crate::engine::narration::{PValueVoteRow, VisibleField, VoteGrid, join_with_and};
+use crate::engine::sim::{Detail, Envelope, Machine, Notation, ProcessField};
+use crate::tui::scene::picture::{
+    ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, NodeView,
+};
+use crate::tui::scene::{MainContent, Scene};
+use crate::tui::widgets::text::role_name;
+
+const MAX_LISTED_MESSAGES: usize = 20;
+
+pub(super) fn describe_picture(scene: &Scene<'_>) -> Vec<String> {
+    let notation = scene.history.view.notation(Detail::Full);
+    let mut passages = Vec::from_iter(scene.chosen_headline.clone());
+    match scene.main_content {
+        MainContent::Cluster => passages.extend(describe_boxes(notation, &scene.picture)),
+        MainContent::Plot(interval) => {
+            let caption = scene.history.run.clock().map(|clock| interval.caption(clock));
+            passages.extend(caption.map(|parts| format!("Plot: {}", parts.join(", "))));
+            passages.extend(describe_boxes(notation, &scene.picture));
+        }
+        MainContent::SequenceOrCosts(_) => {}
+    }
+    passages.extend(scene.votes.iter().flat_map(describe_votes));
+    let messages = describe_messages(notation, &scene.picture);
+    // Whoever has to pick a message needs to hear all of them, and not just the new ones.
+    let is_picking_message = scene.picture.has_selection && !is_picking_node(&scene.picture);
+    if scene.picture.is_in_task() || is_picking_message {
+        passages.push(messages.join("\n"));
+    } else {
+        passages.extend(messages);
+    }
+    passages
+}
+
+fn is_picking_node(picture: &ClusterPicture<'_>) -> bool {
+    picture.nodes.iter().any(|node| node.name.is_candidate)
+}
+
+fn describe_boxes(notation: Notation, picture: &ClusterPicture<'_>) -> Vec<String> {
+    let cut_links = picture.cut_links.as_ref().map(|links| {
+        // A screen reader doesn't speak the bar in `L0 A0 | L1 A1`.
+        format!("Links cut: {}", links.replace(" | ", " apart from "))
+    });
+    let clients = picture.clients.iter().filter_map(|client| describe_client(notation, client));
+    let nodes = picture.nodes.iter().map(|node| describe_node(node, picture));
+    chain!(cut_links, clients, nodes).collect()
+}
+
+/// Returns `None` for a client that has no command.
+fn describe_client(notation: Notation, client: &ClientView<'_>) -> Option<String> {
+    let (command, _) = client.command?;
+    let status = match client.response {
+        _ if !client.is_up => "crashed".to_owned(),
+        Some(result) => format!("response {}", notation.result(result)),
+        None => "waiting".to_owned(),
+    };
+    Some(format!("Client {}: command {command}, {status}", client.name.process))
+}
+
+fn describe_node(node: &NodeView, picture: &ClusterPicture<'_>) -> String {
+    let process = node.name.process;
+    let mut details = Vec::from_iter(badge_in_words(node).map(str::to_owned));
+    if let Machine::Server(server) = Machine::hosting(process, picture.cluster) {
+        details.push(format!("on server {server}"));
+    }
+    details.extend(node.fields.iter().map(describe_field));
+    details.extend(match &node.stored_and_lost_fields {
+        None => node.status_wordings.first().cloned(),
+        Some((on_disk, _)) if on_disk.is_empty() => Some("nothing on disk".to_owned()),
+        Some((on_disk, _)) => Some(format!("on disk: {}", join_with_and(on_disk))),
+    });
+    details.extend(node.tally.as_ref().map(ToString::to_string));
+    if let Some((detector, time_left)) = node.election_countdown {
+        details.push(format!("times out in {} ms", time_left.as_millis()));
+        details.push(format!("unanswered pings: {}", detector.unanswered_pings));
+    }
+    format!("{} {process}: {}", role_name(process), details.join(", "))
+}
+
+/// Returns `None` if `node` has no badge, or one that a field repeats.
+fn badge_in_words(node: &NodeView) -> Option<&'static str> {
+    let shows_active = node.fields.iter().any(|field| field.field == ProcessField::Active);
+    Some(match node.badge? {
+        NodeBadge::Active if shows_active => return None,
+        NodeBadge::Active => "active",
+        NodeBadge::Crashed => "crashed",
+        NodeBadge::Slow => "slow",
+        NodeBadge::Conflict => "in conflict with another replica",
+        NodeBadge::Outdated => "thinks it's active",
+        NodeBadge::Scouting => "in phase 1",
+        NodeBadge::Preempted => "preempted",
+        NodeBadge::Standby => "standby",
+        NodeBadge::Retired => "of an old configuration",
+    })
+}
+
+fn describe_field(field: &VisibleField) -> String {
+    let name = field.field;
+    if field.is_lost_in_crash {
+        return format!("{name} lost");
+    }
+    if field.values.is_empty() {
+        return format!("{name} empty");
+    }
+    let values = field.values.iter().map(|(text, _)| text).join(" and ");
+    match field.omitted {
+        0 => format!("{name} {values}{}", field.suffix),
+        older => format!("{name} {older} older, then {values}"),
+    }
+}
+
+/// Returns a passage for each row of `grid`, and one for its caption "not chosen".
+pub(super) fn describe_votes(grid: &VoteGrid) -> Vec<String> {
+    let rows = grid.rows.iter().map(|row| describe_vote_row(row, grid));
+    let caption =
+        grid.shows_not_chosen_caption.then(|| format!("Nothing is chosen in slot {}.", grid.slot));
+    rows.chain(caption).collect()
+}
+
+fn describe_vote_row(row: &PValueVoteRow, grid: &VoteGrid) -> String {
+    let (mut voters, mut refusers) = (Vec::new(), Vec::new());
+    for (&id, &has_accepted, &has_promised_higher) in
+        izip!(&grid.acceptors, &row.accepted_by, &row.promised_higher_by)
+    {
+        if has_accepted {
+            voters.push(id.to_string());
+        } else if row.supposed_voters.contains(id) {
+            voters.push(format!("{id} (supposed)"));
+        } else if has_promised_higher {
+            refusers.push(id);
+        }
+    }
+    let (ballot, command) = (row.pvalue.ballot, row.pvalue.command);
+    let voters = join_with_and(voters);
+    let mut text =
+        format!("Slot {}, ballot {ballot}: {command} is accepted by {voters}.", grid.slot);
+    if !refusers.is_empty() {
+        text += &format!(" {} promised not to accept it.", join_with_and(refusers));
+    }
+    if row.is_impossible {
+        text += " That is impossible.";
+    } else if row.is_chosen {
+        text += " It is chosen.";
+    }
+    text
+}
+
+/// Returns one line per message that is in flight or has just been lost, by digit and then by age.
+/// If there are too many, the most prominent are kept.
+fn describe_messages(notation: Notation, picture: &ClusterPicture<'_>) -> Vec<String> {
+    let mut listed: Vec<_> = picture.messages.iter().enumerate().collect();
+    listed.retain(|(_, message)| !message.is_just_delivered());
+    let omitted = listed.len().saturating_sub(MAX_LISTED_MESSAGES);
+    // `Prominence` sorts the most prominent first.
+    listed.sort_by_key(|(_, message)| (message.digit.is_none(), message.prominence));
+    listed.truncate(MAX_LISTED_MESSAGES);
+    listed.sort_by_key(|(age_rank, message)| (message.digit.is_none(), message.digit, *age_rank));
+    let lines = listed.iter().map(|(_, message)| describe_message(notation, message, picture));
+    let rest = (omitted > 0).then(|| format!("And {omitted} more in flight"));
+    lines.chain(rest).collect()
+}
+
+fn describe_message(
+    notation: Notation,
+    message: &MessageView<'_>,
+    picture: &ClusterPicture<'_>,
+) -> String {
+    let Envelope { from, to, message: payload } = message.envelope;
+    let name = match message.digit.filter(|_| picture.shows_digits) {
+        Some(digit) => &format!("Message {digit}"),
+        None if message.is_just_lost() => "Lost",
+        // Where the user picks the steps, the "Next:" line names this message.
+        None if message.is_next && !picture.is_interactive => "Next to arrive",
+        None => "In flight",
+    };
+    let mut text = format!("{name}, {from} to {to}: {}", notation.message(payload));
+    if let Some(ballot) = message.rejected_ballot {
+        text += &format!(" rejects {ballot}");
+    }
+    if message.copies > 1 {
+        text += &format!(", {} copies", message.copies);
+    }
+    if let MessageState::LinkCut | MessageState::ReceiverDown = message.state {
+        text += " (held)";
+    }
+    text
+}
