@@ -10,7 +10,7 @@ use paxoscope::tui::widgets::{
 };
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
-use ratatui::style::Modifier;
+use ratatui::style::{Color, Modifier};
 use ratatui::widgets::Borders;
 
 const MODIFIER_CLASSES: [(Modifier, &str); 4] = [
@@ -47,15 +47,26 @@ pub(crate) fn cells_to_spans(cells: &[Cell]) -> String {
 fn span(chunk: &[Cell]) -> String {
     let cell = &chunk[0];
     let mut style = format!("--cells:{}", chunk.len());
-    for (property, color) in [("fg", cell.fg), ("bg", cell.bg)] {
-        if let Some([red, green, blue]) = color_to_rgb(color) {
-            style += &format!(";--{property}:#{red:02x}{green:02x}{blue:02x}");
+    if let Some(background) = css_color(cell.bg) {
+        style += &format!(";--bg:{background}");
+    }
+    match (css_color(cell.fg), cell.fg, cell.bg) {
+        // On the page's own background, `page.css` may have a variant with more contrast.
+        (Some(color), Color::Indexed(index), Color::Reset) => {
+            style += &format!(";--fg:var(--color-{index},{color})");
         }
+        (Some(color), ..) => style += &format!(";--fg:{color}"),
+        (None, ..) => {}
     }
     let classes = classes(cell).join(" ");
     let cells = cells_to_string(chunk);
     let text = html_escape::encode_text(&cells);
     format!(r#"<span class="{classes}" style="{style}">{text}</span>"#)
+}
+
+fn css_color(color: Color) -> Option<String> {
+    let [red, green, blue] = color_to_rgb(color)?;
+    Some(format!("#{red:02x}{green:02x}{blue:02x}"))
 }
 
 fn classes(cell: &Cell) -> Vec<&'static str> {
@@ -197,8 +208,6 @@ fn is_blank(cell: &Cell) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use ratatui::style::Color;
-
     use super::*;
 
     #[test]
@@ -226,6 +235,6 @@ mod tests {
     fn palette_colors_become_rgb() {
         let mut cell = Cell::new("A");
         cell.set_fg(Color::Indexed(16)).set_bg(Color::Indexed(221));
-        assert!(cells_to_spans(&[cell]).contains("--fg:#000000;--bg:#ffd75f"));
+        assert!(cells_to_spans(&[cell]).contains("--bg:#ffd75f;--fg:#000000"));
     }
 }

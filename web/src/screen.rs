@@ -34,7 +34,8 @@ pub struct Screen {
     pub grid: Vec<String>,
     /// The clickable areas of the grid. Where they overlap, the first one counts.
     pub areas: Vec<ClickArea>,
-    /// The paragraphs, table rows and buttons. The full layout has them for screen readers only.
+    /// The paragraphs, table rows and buttons. In the full layout, they serve only a tablet's
+    /// screen reader, which has no keys to pick a choice with.
     pub text: Vec<String>,
     /// The index of the item of `text` to scroll to, or `None` to start at the top.
     pub scroll_target: Option<usize>,

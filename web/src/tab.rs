@@ -13,6 +13,7 @@ use paxoscope::tui::app::{
     App, ClickTarget, ContentLibrary, Effect, InputDevice, LaunchSettings, SaveData, SaveFileKey,
     Session,
 };
+use paxoscope::tui::widgets::screens::description::Announcer;
 use serde::Serialize;
 
 use crate::event::{Event, Layout, Startup};
@@ -33,6 +34,8 @@ pub struct Response {
     /// Whether `page.js` must send [`Event::Tick`] to continue an animation, autoplay or model
     /// checking.
     pub is_animating: bool,
+    /// What a screen reader gets, or `None` if it is to stay silent.
+    pub speech: Option<Speech>,
     /// The change to the browser's history, if there is one.
     pub history: Option<HistoryUpdate>,
     /// The entries to write to storage. An empty text removes its entry.
@@ -41,6 +44,15 @@ pub struct Response {
     pub download: Option<Download>,
     /// The link that [`Event::Share`] asked for.
     pub link: Option<SharedLink>,
+}
+
+/// The screen in words.
+#[derive(Serialize, Debug)]
+pub struct Speech {
+    /// The lines to speak now.
+    pub announcement: Vec<String>,
+    /// All lines of the screen, to be read at leisure.
+    pub description: Vec<String>,
 }
 
 /// A link for the clipboard.
@@ -69,6 +81,7 @@ pub struct Tab {
     click_targets: Vec<ClickTarget>,
     /// Whether the latest input led to another step of the run, rather than to a hint or a menu.
     has_just_stepped: bool,
+    announcer: Announcer,
     storage: LocalStorage,
     history_entry: HistoryEntry,
     /// The response to the event that is being handled.
@@ -82,6 +95,7 @@ impl Default for Tab {
             layout: Layout::default(),
             click_targets: Vec::new(),
             has_just_stepped: false,
+            announcer: Announcer::default(),
             storage: LocalStorage::default(),
             history_entry: HistoryEntry::default(),
             response: Response::default(),
@@ -92,8 +106,15 @@ impl Default for Tab {
 impl Tab {
     /// Handles `event`, which happened `elapsed` after the previous one.
     pub fn handle(&mut self, elapsed: Duration, event: Event) -> Response {
+        let was_busy = self.app.is_playing_or_searching();
         let effects = self.app.tick(elapsed);
         self.perform(effects);
+        if was_busy {
+            self.announcer.skip_steps(&self.app);
+        }
+        let needs_answer = event.needs_answer();
+        let may_bring_news =
+            was_busy || matches!(event, Event::StoredByOtherTab { .. } | Event::SaveError(_));
         let is_key_or_click = matches!(event, Event::Key(_) | Event::Click(_) | Event::Home);
         let is_open_file_event = matches!(event, Event::OpenFile { .. });
         let previous_link = self.link_to_open_work();
@@ -116,12 +137,28 @@ impl Tab {
         let (screen, click_targets) =
             screen::render(&mut self.app, self.layout, self.has_just_stepped);
         self.click_targets = click_targets;
+        // Autoplay and searches are silent until they end.
+        let is_spoken = needs_answer || may_bring_news && !self.app.is_playing_or_searching();
         Response {
             screen,
+            speech: is_spoken.then(|| self.speak(needs_answer)),
             is_animating: self.app.needs_frequent_ticks(),
             history,
             ..std::mem::take(&mut self.response)
         }
+    }
+
+    fn speak(&mut self, needs_answer: bool) -> Speech {
+        let mut announcement = if needs_answer {
+            self.announcer.answer_input(&self.app)
+        } else {
+            self.announcer.announce(&self.app)
+        };
+        // A key that closes a panel adds nothing to the screen, but must not seem to be lost.
+        if needs_answer && announcement.is_empty() {
+            announcement.push(self.app.heading().title);
+        }
+        Speech { announcement, description: self.announcer.description() }
     }
 
     /// Sets the current time in seconds since the Unix epoch, which dates the saved runs.

@@ -5,59 +5,18 @@
 import assert from "node:assert/strict"
 import { readFileSync, readdirSync } from "node:fs"
 import { join } from "node:path"
-import { after, afterEach, before, test } from "node:test"
+import { test } from "node:test"
 import { fileURLToPath, pathToFileURL } from "node:url"
-import { chromium } from "playwright-core"
-import { PAGE_FILE, assertResultMatchesTerminal, locateInGrid, servePage } from "./common.mjs"
+import {
+  DESKTOP, LAPTOP, PHONE, PHONE_LANDSCAPE, TABLET, TALL_PHONE,
+  browser, gridText, open, press, site, tap, touchScreen, waitForAnimationEnd, waitForText,
+} from "./chromium.mjs"
+import { PAGE_FILE, assertResultMatchesTerminal, locateInGrid } from "./common.mjs"
 
 const LESSON_FILE = fileURLToPath(new URL("lesson.ron", import.meta.url))
 const LESSON = readFileSync(LESSON_FILE, "utf8")
 // No lesson takes more clicks than this.
 const MAX_CLICKS = 300
-
-const DESKTOP = { viewport: { width: 1440, height: 800 } }
-const LAPTOP = { viewport: { width: 1366, height: 650 } }
-const touchScreen = (width, height) => ({ viewport: { width, height }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 })
-const PHONE = touchScreen(390, 664)
-const TALL_PHONE = touchScreen(390, 844)
-const PHONE_LANDSCAPE = touchScreen(844, 390)
-const TABLET = touchScreen(820, 1100)
-
-let browser, site
-const pageErrors = []
-
-before(async () => {
-  site = await servePage()
-  browser = await chromium.launch({ executablePath: process.env.CHROMIUM })
-})
-
-afterEach(async () => {
-  await Promise.all(browser.contexts().map(context => context.close()))
-  assert.deepEqual(pageErrors.splice(0), [])
-})
-
-after(async () => {
-  site.close()
-  await browser?.close()
-})
-
-// Opens `url`, which may be just a fragment, in a new browser profile.
-async function open(url, device = DESKTOP) {
-  const page = await (await browser.newContext(device)).newPage()
-  page.on("pageerror", error => pageErrors.push(error))
-  await page.goto(new URL(url, site.url).href)
-  await page.locator("#bar").waitFor()
-  return page
-}
-
-const waitForText = (page, text, part = "#grid") => page.locator(part, { hasText: text }).waitFor()
-const gridText = page => page.locator("#grid").innerText()
-const tap = (page, label) => page.locator("button:visible", { hasText: label }).first().tap()
-const waitForAnimationEnd = page => page.locator("body:not(.animating)").waitFor()
-
-async function press(page, ...keys) {
-  for (const key of keys) await page.keyboard.press(key)
-}
 
 // Returns the center of the first occurrence of `text` in the grid, in pixels.
 async function positionOf(page, text) {
@@ -101,7 +60,7 @@ async function playToResult(page, takeStep) {
 }
 
 async function assertResultWasCopied(page) {
-  await waitForText(page, "Copied your result.", "#text")
+  await waitForText(page, "Copied your result.", "#description")
   assertResultMatchesTerminal(await paste(page), await page.evaluate(() => ({ ...localStorage })))
 }
 
@@ -112,7 +71,7 @@ async function dropLesson(page, text) {
     return transfer
   }, text)
   await page.dispatchEvent("main", "drop", { dataTransfer })
-  await waitForText(page, "Which one is active?", "#text")
+  await waitForText(page, "Which one is active?", "#description")
 }
 
 const screenshot = (page, name) => page.screenshot({ path: join(process.env.PAGE_DIR, "screenshots", `${name}.png`) })
@@ -173,7 +132,7 @@ test("a lecturer shares a lesson file, and a student follows the link to a copie
 test("the app has the focus after the file dialog is closed without a file", async () => {
   const page = await open("")
   await Promise.all([page.waitForEvent("filechooser"), page.click("#open")])
-  assert.equal(await page.evaluate(() => document.activeElement.tagName), "MAIN")
+  assert.equal(await page.evaluate(() => document.activeElement.id), "canvas")
 })
 
 test("dragging over a result selects it, and copying gives the whole result", async () => {
@@ -202,9 +161,9 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE }))
     const page = await open("", device)
     await press(page, "Enter", ">", ">")
     await page.goBack()
-    await waitForText(page, "Continue", "#text")
+    await waitForText(page, "Continue", "#description")
     await page.goForward()
-    await waitForText(page, "3 of", "#text")
+    await waitForText(page, "3 of", "#description")
     await page.goBack()
     await page.goBack()
     assert.equal(page.url(), "about:blank")
@@ -295,7 +254,7 @@ test("a tab continues a lesson from where another tab has taken it", async () =>
 test("timed mode chooses commands without input, and a leader can be crashed meanwhile", async () => {
   const page = await open("#timed")
   await press(page, "g")
-  await waitForText(page, /slot \d\d+: \w+ is chosen/, "#text")
+  await waitForText(page, /slot \d\d+: \w+ is chosen/)
   await press(page, "c", "L", "0")
   await waitForText(page, "CRASHED")
   await screenshot(page, "desktop-timed")

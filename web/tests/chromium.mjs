@@ -1,0 +1,49 @@
+// Starts Chromium for the test file that imports this, and has the helpers to drive it.
+import assert from "node:assert/strict"
+import { after, afterEach, before } from "node:test"
+import { chromium } from "playwright-core"
+import { servePage } from "./common.mjs"
+
+export const DESKTOP = { viewport: { width: 1440, height: 800 } }
+export const LAPTOP = { viewport: { width: 1366, height: 650 } }
+export const touchScreen = (width, height) => ({ viewport: { width, height }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 })
+export const PHONE = touchScreen(390, 664)
+export const TALL_PHONE = touchScreen(390, 844)
+export const PHONE_LANDSCAPE = touchScreen(844, 390)
+export const TABLET = touchScreen(820, 1100)
+
+export let browser, site
+const pageErrors = []
+
+before(async () => {
+  site = await servePage()
+  browser = await chromium.launch({ executablePath: process.env.CHROMIUM })
+})
+
+afterEach(async () => {
+  await Promise.all(browser.contexts().map(context => context.close()))
+  assert.deepEqual(pageErrors.splice(0), [])
+})
+
+after(async () => {
+  site.close()
+  await browser?.close()
+})
+
+// Opens `url`, which may be just a fragment, in a new browser profile.
+export async function open(url, device = DESKTOP) {
+  const page = await (await browser.newContext(device)).newPage()
+  page.on("pageerror", error => pageErrors.push(error))
+  await page.goto(new URL(url, site.url).href)
+  await page.locator("#bar").waitFor()
+  return page
+}
+
+export const waitForText = (page, text, part = "#grid") => page.locator(part, { hasText: text }).waitFor()
+export const gridText = page => page.locator("#grid").innerText()
+export const tap = (page, label) => page.locator("button:visible", { hasText: label }).first().tap()
+export const waitForAnimationEnd = page => page.locator("body:not(.animating)").waitFor()
+
+export async function press(page, ...keys) {
+  for (const key of keys) await page.keyboard.press(key)
+}
