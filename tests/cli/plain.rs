@@ -205,7 +205,7 @@ fn output_says_how_to_type_keys_and_then_only_what_is_new_until_esc() {
     let answers: Vec<_> = output.split("\n> ").collect();
     assert!(answers[0].starts_with("Type a key or its name"), "{output}");
     assert!(answers[1].starts_with("Wrong.") && answers[2].starts_with("Wrong."), "{output}");
-    for part in ["two reports", "Acceptor A0", "Keys:"] {
+    for part in ["two reports", "Acceptor A0", "try again"] {
         assert!(!answers[2].contains(part) && answers[3].contains(part), "{part}: {output}");
     }
 }

@@ -180,10 +180,10 @@ impl App {
     pub fn handle_wheel(&mut self, arrow: Key) -> Vec<Effect> {
         let shows_list = match self.overlay() {
             Some(overlay) => overlay.is_list(),
-            None => self
-                .session()
-                .and_then(Session::frame)
-                .is_some_and(|frame| frame.shows_student_result()),
+            // The home screen and a lesson's result are lists too.
+            None => self.session().is_none_or(|session| {
+                session.frame().is_some_and(|frame| frame.shows_student_result())
+            }),
         };
         if shows_list {
             return self.handle_key(arrow);
@@ -879,10 +879,19 @@ impl App {
     /// Returns `true` during autoplay, a plot's animation or a search. Unlike the animation of a
     /// step, these have an outcome that is not known yet.
     pub fn is_playing_or_searching(&self) -> bool {
-        let is_searching = matches!(self.overlay(), Some(Overlay::Search(_)));
         let is_playing = !self.is_session_covered()
             && self.session().is_some_and(Session::changes_without_input);
-        is_searching || is_playing
+        is_playing || self.is_searching()
+    }
+
+    /// Returns `true` while the model checker works on a question, or on whether a move in a task
+    /// was a mistake.
+    pub fn is_searching(&self) -> bool {
+        if self.is_session_covered() {
+            return matches!(self.overlay(), Some(Overlay::Search(_)));
+        }
+        self.session()
+            .is_some_and(|session| session.has_open_task() && session.changes_without_input())
     }
 
     /// Returns `true` while an overlay, a notice's popup or the blank screen hides the session,

@@ -81,15 +81,44 @@ pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer, clicks: &mut Cl
     }
 }
 
-/// Returns `page` as one line per entry.
+/// Returns `page` as one line per entry, for screen readers.
 pub(super) fn lines(page: HelpPage) -> Vec<Line<'static>> {
     let entries = match page {
-        HelpPage::Keys => return key_columns(MIN_WIDTH_FOR_COLUMNS).concat(),
+        HelpPage::Keys => {
+            let spelled_out = |keys: &str| keys.split(' ').map(spell_out_key).join(", ");
+            let rows = key_help_rows()
+                .map(|(keys, binding)| format!("{}: {}", spelled_out(&keys), binding.help));
+            return rows.map(Line::from).collect();
+        }
         HelpPage::Legend => LEGEND,
         HelpPage::Glossary => GLOSSARY,
         HelpPage::Actions => COMMAND_LINE_EXAMPLES,
     };
     entries.iter().map(|(term, meaning)| Line::from(format!("{term}: {meaning}"))).collect()
+}
+
+/// Returns the key `name` in words. A screen reader skips most punctuation, and says `H` as it says
+/// `h`.
+pub(super) fn spell_out_key(name: &str) -> String {
+    let words = match name {
+        "?" => "question mark",
+        "!" => "exclamation mark",
+        "/" => "slash",
+        ":" => "colon",
+        "." => "period",
+        ">" => "greater-than sign",
+        "<" => "less-than sign",
+        "-" => "minus sign",
+        "←" => "left",
+        "→" => "right",
+        "↑" => "up",
+        "↓" => "down",
+        "PgUp" => "page-up",
+        "PgDn" => "page-down",
+        _ if name.parse().is_ok_and(char::is_uppercase) => &format!("capital {name}"),
+        _ => name,
+    };
+    words.to_owned()
 }
 
 fn draw_keys(area: Rect, buf: &mut Buffer) {

@@ -220,6 +220,9 @@ fn wheel_scrolls_lists_and_panels_and_does_nothing_elsewhere() {
     for page in [1, QUESTION_PAGE, TASK_PAGE] {
         assert!(!is_changed_by_wheel(&mut sample_page(page)));
     }
+    let mut home = Tui::home(Vec::new());
+    assert!(is_changed_by_wheel(&mut home));
+    home.shows("▸ [2]");
     for keys in ["f", "o", "!", "i L 0"] {
         assert!(is_changed_by_wheel(sandbox().press(keys)), "{keys}");
     }

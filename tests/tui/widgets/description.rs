@@ -34,28 +34,31 @@ fn every_step_announces_each_new_line_and_no_unchanged_box() {
 }
 
 #[test]
-fn description_of_an_exercise_has_the_boxes_and_the_votes_that_are_drawn() {
+fn description_of_an_exercise_gives_away_nothing_that_is_not_drawn() {
     for_each_sampled_lesson_frame(|tui| {
         if !tui.frame().is_exercise() {
             return;
         }
         let (screen, description) = (tui.resize(120, 36).text(), tui.description());
+        let (text, grid) =
+            (&tui.frame().text, screen.split_once(": accepted by").unwrap_or_default().1);
         let is_cluster = matches!(tui.scene().main_content, MainContent::Cluster);
-        let mut pairs = vec![
-            (": accepted by", " is accepted by "),
-            ("not chosen\n", "Nothing is chosen in slot"),
-        ];
-        if is_cluster && !screen.contains("A3") {
-            pairs.extend([(" Acceptor A0 ", "Acceptor A0:"), ("✗ CRASHED", ": crashed,")]);
-        }
-        for (drawn, described) in pairs {
-            if !screen.contains("no votes yet") {
-                assert_eq!(
-                    screen.contains(drawn),
-                    description.contains(described),
-                    "{drawn}\n{screen}\n{description}"
-                );
-            }
+        for (words, is_drawn) in [
+            (" is accepted by ", grid.contains('✓')),
+            (
+                ". It is chosen.",
+                grid.lines().any(|row| row.contains('✓') && row.ends_with("chosen")),
+            ),
+            (" promised a higher ballot.", grid.contains('✗')),
+            (
+                "Nothing is chosen in slot",
+                grid.contains("not chosen\n") || grid.contains("no votes yet"),
+            ),
+            (") rejects ", screen.contains("rejects ")),
+            ("Acceptor A0:", is_cluster && screen.contains(" A0 ")),
+        ] {
+            let is_described = description.contains(words) && !text.contains(words);
+            assert!(is_drawn || !is_described, "{words}\n{screen}\n{description}");
         }
     });
 }
@@ -67,10 +70,18 @@ fn description_has_the_votes_and_the_faults() {
     let description = sandbox_after(actions).description();
     for fact in [
         "Slot 1, ballot 0.0: x is accepted by A0 and A1. It is chosen.",
-        "Leader L1: crashed, active lost",
-        "Links cut: L0 apart from A2",
+        "Leader L1: crashed; active: lost",
+        "Network: L0 cut off from A2",
         "2 copies (held)",
     ] {
+        assert!(description.contains(fact), "{fact}\n{description}");
+    }
+}
+
+#[test]
+fn diagram_names_its_processes_and_tells_a_broadcast_at_once() {
+    let description = Tui::lesson(&lesson("costs")).press("> >").description();
+    for fact in ["and Acceptor A4", "L0 to A0, A1, A2, A3 and A4: p2a", ", not needed"] {
         assert!(description.contains(fact), "{fact}\n{description}");
     }
 }

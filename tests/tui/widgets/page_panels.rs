@@ -182,5 +182,5 @@ fn plain_output_lists_the_messages_of_a_diagram_even_if_the_last_step_is_hidden(
         setup: ["elect L0; deliver all"])"#,
     );
     let text = tui.description();
-    assert!(text.contains("A2 receives p1a(0.0) from L0"), "{text}");
+    assert!(text.contains("L0 to A0, A1 and A2: p1a(0.0)"), "{text}");
 }

@@ -21,9 +21,12 @@ use crate::engine::sim::{Action, Notation, Step};
 use crate::tui::app::{App, KeyAvailability, KeyHint, SaveFileKey, Session};
 use crate::tui::scene::{Scene, StatusLine, StatusLineTopic};
 use crate::tui::widgets::header::rule_change_label;
+use crate::tui::widgets::help::spell_out_key;
 
 /// The most steps that one announcement narrates. Violations are always announced.
 const MAX_NARRATED_STEPS: u32 = 30;
+/// About as many keys as the key bar has room for. The description has the others.
+const MAX_NEW_KEYS: usize = 6;
 
 /// Says what has changed on the screen since its previous announcement.
 #[derive(Default)]
@@ -33,7 +36,7 @@ pub struct Announcer {
 
 impl Announcer {
     /// Returns the lines that are new, in reading order. On another page or in another run, that is
-    /// everything but the keys that still do the same.
+    /// everything but an unchanged notice and the keys that still do the same.
     pub fn announce(&mut self, app: &App) -> Vec<String> {
         let old = std::mem::replace(&mut self.latest, Description::of(app));
         let new = &self.latest;
@@ -48,7 +51,12 @@ impl Announcer {
         } else {
             Vec::new()
         };
-        let keys = list_keys(new.keys.iter().filter(|key| !old.keys.contains(key)));
+        let keys = if old.keys.is_empty() {
+            list_keys("Keys", new.keys.iter())
+        } else {
+            let new_keys = new.keys.iter().filter(|key| !old.keys.contains(key));
+            list_keys("New keys", new_keys.take(MAX_NEW_KEYS))
+        };
         to_lines(chain!(
             new.notice.iter().filter(|_| new.notice != old.notice),
             chain!(&new.feedback, &new.heading).filter(is_new),
@@ -72,7 +80,7 @@ impl Announcer {
 
     /// Returns all lines of the screen as it was at the latest announcement.
     pub fn description(&self) -> Vec<String> {
-        let keys = list_keys(self.latest.keys.iter());
+        let keys = list_keys("Keys", self.latest.keys.iter());
         to_lines(chain(self.latest.passages(), &keys))
     }
 }
@@ -195,6 +203,10 @@ fn describe_body(app: &App, scene: Option<&Scene<'_>>) -> Vec<String> {
     let Some(scene) = scene else {
         return if app.overlay().is_some() { Vec::new() } else { plain_text::home_passages(app) };
     };
+    // During autoplay, the picture would be out of date before it was read.
+    if app.session().is_some_and(|session| session.scene_input().is_playing) {
+        return chain(["Autoplay is on.".to_owned()], describe_verdicts(scene)).collect();
+    }
     chain!(
         app.text_panel().as_ref().map(plain_text::lesson_text_passages).unwrap_or_default(),
         rule_change_label(&scene.history).map(|label| format!("Rules: {label}")),
@@ -257,28 +269,19 @@ fn narrate_steps_after(last_narrated_step: u32, app: &App) -> Vec<String> {
     lines
 }
 
-fn list_keys<'a>(mut keys: impl Iterator<Item = &'a String>) -> Option<String> {
+fn list_keys<'a>(label: &str, mut keys: impl Iterator<Item = &'a String>) -> Option<String> {
     let list = keys.join(", ");
-    (!list.is_empty()).then(|| format!("Keys: {list}"))
+    (!list.is_empty()).then(|| format!("{label}: {list}"))
 }
 
-/// Returns the key of `hint` and its label. A screen reader skips most punctuation, and says `H` as
-/// it says `h`, so such keys are spelled out.
 fn describe_key(hint: &KeyHint) -> String {
     let name = match hint.keys.as_str() {
-        "?" => "question mark",
-        "!" => "exclamation mark",
-        "/" => "slash",
-        ":" => "colon",
-        ">" => "greater-than sign",
         "+/-" => "plus or minus sign",
-        "←" => "left",
         "←→" => "left or right",
         "↑↓" => "up or down",
-        "PgDn" => "page-down",
+        digits if digits.starts_with("1-") => digits,
         // Of several keys that do the same, one is enough.
-        keys => keys.split_once('/').map_or(keys, |(first, _)| first),
+        _ => &spell_out_key(&hint.key.to_string()),
     };
-    let is_capital = name.parse().is_ok_and(char::is_uppercase);
-    format!("{}{name} {}", if is_capital { "capital " } else { "" }, hint.label)
+    format!("{name} {}", hint.label)
 }

@@ -1,12 +1,12 @@
 //! The picture of a [`Scene`] in words, as passages of the screen's [description](super::description).
 //!
 //! ```text
-//! Leader L0: active true, ballot_num 0.0, proposals ⟨1, A⟩            a box
+//! Leader L0: active: true; ballot_num: 0.0; proposals: ⟨1, A⟩         a box
 //! Slot 1, ballot 0.0: A is accepted by A0 and A1. It is chosen.       a row of the vote grid
 //! Message 3, L0 to A2: p2a(⟨0.0, 1, A⟩)                               a message, with its digit
 //! ```
 //!
-//! The words come from what the widgets draw, so they hide what the picture hides.
+//! The words come from the same scene as the picture, so they keep the same secrets of a lesson.
 
 use itertools::{Itertools, chain, izip};
 
@@ -19,6 +19,8 @@ use crate::tui::scene::{MainContent, Scene};
 use crate::tui::widgets::text::role_name;
 
 const MAX_LISTED_MESSAGES: usize = 20;
+/// In free play, lists grow without end. The State panel has their older entries.
+const MAX_ENTRIES_IN_FREE_PLAY: usize = 3;
 
 pub(super) fn describe_picture(scene: &Scene<'_>) -> Vec<String> {
     let notation = scene.history.view.notation(Detail::Full);
@@ -50,12 +52,23 @@ fn is_picking_node(picture: &ClusterPicture<'_>) -> bool {
 
 fn describe_boxes(notation: Notation, picture: &ClusterPicture<'_>) -> Vec<String> {
     let cut_links = picture.cut_links.as_ref().map(|links| {
-        // A screen reader doesn't speak the bar in `L0 A0 | L1 A1`.
-        format!("Links cut: {}", links.replace(" | ", " apart from "))
+        // A screen reader doesn't speak the bar in `L0 A0 | L1 A1`, nor the arrow in `L0 > A0`.
+        format!(
+            "Network: {}",
+            links.replace(" | ", " cut off from ").replace(" > ", " can't reach ")
+        )
     });
     let clients = picture.clients.iter().filter_map(|client| describe_client(notation, client));
     let nodes = picture.nodes.iter().map(|node| describe_node(node, picture));
-    chain!(cut_links, clients, nodes).collect()
+    let countdowns = picture.nodes.iter().filter_map(describe_countdown);
+    chain!(cut_links, clients, nodes, countdowns).collect()
+}
+
+/// A countdown changes at every step. As part of its box, it would have all of that repeated.
+fn describe_countdown(node: &NodeView) -> Option<String> {
+    let (detector, time_left) = node.election_countdown?;
+    let (leader, pings) = (node.name.process, detector.unanswered_pings);
+    Some(format!("{leader} times out in {} ms, unanswered pings: {pings}", time_left.as_millis()))
 }
 
 /// Returns `None` for a client that has no command.
@@ -75,18 +88,15 @@ fn describe_node(node: &NodeView, picture: &ClusterPicture<'_>) -> String {
     if let Machine::Server(server) = Machine::hosting(process, picture.cluster) {
         details.push(format!("on server {server}"));
     }
-    details.extend(node.fields.iter().map(describe_field));
+    let max_entries = if picture.is_free_play { MAX_ENTRIES_IN_FREE_PLAY } else { usize::MAX };
+    details.extend(node.fields.iter().map(|field| describe_field(field, max_entries)));
     details.extend(match &node.stored_and_lost_fields {
         None => node.status_wordings.first().cloned(),
         Some((on_disk, _)) if on_disk.is_empty() => Some("nothing on disk".to_owned()),
         Some((on_disk, _)) => Some(format!("on disk: {}", join_with_and(on_disk))),
     });
     details.extend(node.tally.as_ref().map(ToString::to_string));
-    if let Some((detector, time_left)) = node.election_countdown {
-        details.push(format!("times out in {} ms", time_left.as_millis()));
-        details.push(format!("unanswered pings: {}", detector.unanswered_pings));
-    }
-    format!("{} {process}: {}", role_name(process), details.join(", "))
+    format!("{} {process}: {}", role_name(process), details.join("; "))
 }
 
 /// Returns `None` if `node` has no badge, or one that a field repeats.
@@ -106,18 +116,19 @@ fn badge_in_words(node: &NodeView) -> Option<&'static str> {
     })
 }
 
-fn describe_field(field: &VisibleField) -> String {
+fn describe_field(field: &VisibleField, max_entries: usize) -> String {
     let name = field.field;
     if field.is_lost_in_crash {
-        return format!("{name} lost");
+        return format!("{name}: lost");
     }
     if field.values.is_empty() {
-        return format!("{name} empty");
+        return format!("{name}: empty");
     }
-    let values = field.values.iter().map(|(text, _)| text).join(" and ");
-    match field.omitted {
-        0 => format!("{name} {values}{}", field.suffix),
-        older => format!("{name} {older} older, then {values}"),
+    let skipped = field.values.len().saturating_sub(max_entries);
+    let values = field.values[skipped..].iter().map(|(text, _)| text).join(", ");
+    match field.omitted + skipped {
+        0 => format!("{name}: {values}{}", field.suffix),
+        older => format!("{name}: {older} older, then {values}"),
     }
 }
 
@@ -146,13 +157,13 @@ fn describe_vote_row(row: &PValueVoteRow, grid: &VoteGrid) -> String {
     let voters = join_with_and(voters);
     let mut text =
         format!("Slot {}, ballot {ballot}: {command} is accepted by {voters}.", grid.slot);
-    if !refusers.is_empty() {
-        text += &format!(" {} promised not to accept it.", join_with_and(refusers));
-    }
     if row.is_impossible {
         text += " That is impossible.";
     } else if row.is_chosen {
         text += " It is chosen.";
+    }
+    if !refusers.is_empty() {
+        text += &format!(" {} promised a higher ballot.", join_with_and(refusers));
     }
     text
 }
@@ -182,7 +193,7 @@ fn describe_message(
         Some(digit) => &format!("Message {digit}"),
         None if message.is_just_lost() => "Lost",
         // Where the user picks the steps, the "Next:" line names this message.
-        None if message.is_next && !picture.is_interactive => "Next to arrive",
+        None if message.is_next && !picture.is_interactive => "In flight and highlighted",
         None => "In flight",
     };
     let mut text = format!("{name}, {from} to {to}: {}", notation.message(payload));

@@ -8,13 +8,16 @@ use ratatui::layout::Size;
 use ratatui::text::Line;
 
 use super::home;
-use crate::engine::narration::describe_upcoming_action;
+use crate::engine::narration::join_with_and;
+use crate::engine::sim::{Action, Detail};
 use crate::engine::syntax::{PagePanel, strip_markdown};
 use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, PanelTab, TextInput, TextPanel};
 use crate::tui::scene::{MainContent, RunHistory, Scene};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
 use crate::tui::widgets::main_content::CodeAndLogPanels;
 use crate::tui::widgets::panel::{cost_table_lines, tab_lines};
+use crate::tui::widgets::sequence::lifelines::delivers_late_reply;
+use crate::tui::widgets::text::role_name;
 use crate::tui::widgets::{help, menu};
 
 /// The size for which a panel is laid out. Its height limits how many steps are listed.
@@ -42,7 +45,9 @@ pub(super) fn overlay_passages(overlay: &Overlay) -> Vec<String> {
         }
         Overlay::Picker(picker) => {
             let filter = match overlay.text_input() {
-                Some(_) if typed.is_empty() => "Type to filter the list.".to_owned(),
+                Some(_) if typed.is_empty() => {
+                    "Type to filter, select with up and down, and open with Enter.".to_owned()
+                }
                 Some(_) => format!("Filter: {typed}"),
                 None => String::new(),
             };
@@ -104,15 +109,33 @@ fn to_passage(lines: &[Line<'_>]) -> String {
     lines.iter().map(|line| line.to_string().trim_end_matches(['─', ' ']).to_owned()).join("\n")
 }
 
-/// Describes the steps from `first_step` on, except for those of hidden messages.
+/// Names the processes of the diagram, and then its deliveries from `first_step` on. A broadcast
+/// takes one sentence, and so do equal replies, because they travel at the same time.
 fn sequence_diagram_as_sentences(history: &RunHistory<'_>, first_step: u32) -> Vec<String> {
     let RunHistory { run, view, .. } = *history;
-    (first_step..=run.step_number())
-        .filter_map(|number| run.step_at(number))
-        .filter(|step| step.action.envelope().is_some_and(|envelope| view.shows_message(envelope)))
-        .map(|step| describe_upcoming_action(view, &step.before.world, &step.action))
-        .map(|sentence| format!("Diagram: {sentence}"))
-        .collect()
+    let processes =
+        run.world().cluster().processes().filter(|process| view.shows_process(*process));
+    let names = processes.map(|process| format!("{} {process}", role_name(process)));
+    let mut sentences = vec![format!("A sequence diagram of {}", join_with_and(names))];
+
+    let steps = (first_step..=run.step_number()).filter_map(|number| run.step_at(number));
+    let deliveries = steps.filter_map(|step| match &step.action {
+        Action::Deliver(envelope) if view.shows_message(envelope) => {
+            Some((envelope, delivers_late_reply(step)))
+        }
+        _ => None,
+    });
+    for ((message, is_late), group) in
+        &deliveries.chunk_by(|(envelope, is_late)| (&envelope.message, *is_late))
+    {
+        let ends: (Vec<_>, Vec<_>) =
+            group.map(|(envelope, _)| (envelope.from, envelope.to)).unzip();
+        let [senders, receivers] = [ends.0, ends.1].map(|ends| join_with_and(ends.iter().unique()));
+        let message = view.notation(Detail::Full).message(message);
+        let remark = if is_late { ", not needed" } else { "" };
+        sentences.push(format!("Delivered, {senders} to {receivers}: {message}{remark}"));
+    }
+    sentences
 }
 
 /// Returns the grade of `text` with its explanation, or its hint.

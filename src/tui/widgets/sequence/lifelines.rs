@@ -106,7 +106,7 @@ pub(super) fn is_late_reply(world: &World, envelope: &Envelope) -> bool {
 }
 
 /// Returns `true` if `step` delivers a reply that its leader no longer waits for.
-pub(super) fn delivers_late_reply(step: &Step) -> bool {
+pub(crate) fn delivers_late_reply(step: &Step) -> bool {
     let class = step.action.class();
     let is_late =
         matches!(class, ActionClass::Delivery(reply) if is_late_reply(&step.before.world, reply));
