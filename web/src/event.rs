@@ -58,30 +58,6 @@ pub enum Event {
     Notice(String),
 }
 
-impl Event {
-    /// Returns `true` if someone who listens is waiting to hear what this event has done.
-    pub(crate) const fn needs_answer(&self) -> bool {
-        match self {
-            Self::Start(_)
-            | Self::Key(_)
-            | Self::Click(_)
-            | Self::TextFieldChanged(_)
-            | Self::Paste(_)
-            | Self::Navigate(_)
-            | Self::OpenFile { .. }
-            | Self::Home
-            | Self::Share
-            | Self::Notice(_) => true,
-            Self::Tick
-            | Self::Resize(_)
-            | Self::Wheel(_)
-            | Self::TabHidden
-            | Self::StoredByOtherTab { .. }
-            | Self::SaveError(_) => false,
-        }
-    }
-}
-
 /// The state of the browser when the page loads.
 #[derive(Deserialize, Debug)]
 #[serde(rename_all = "camelCase")]

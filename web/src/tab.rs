@@ -13,7 +13,6 @@ use paxoscope::tui::app::{
     App, ClickTarget, ContentLibrary, Effect, InputDevice, LaunchSettings, SaveData, SaveFileKey,
     Session,
 };
-use paxoscope::tui::widgets::screens::description::Announcer;
 use serde::Serialize;
 
 use crate::event::{Event, Layout, Startup};
@@ -21,6 +20,7 @@ use crate::history::{HistoryEntry, HistoryUpdate};
 use crate::link::{Link, MAX_LESSON_LINK_BYTES, MAX_RUN_LINK_BYTES};
 use crate::local_storage::{self, LocalStorage};
 use crate::screen::{self, Screen};
+use crate::speech::{Speaker, Speech};
 
 /// The result of handling an event. An error is only ever shown to the user, as a notice.
 type EventResult = Result<Vec<Effect>, Box<dyn Error>>;
@@ -44,15 +44,6 @@ pub struct Response {
     pub download: Option<Download>,
     /// The link that [`Event::Share`] asked for.
     pub link: Option<SharedLink>,
-}
-
-/// The screen in words.
-#[derive(Serialize, Debug)]
-pub struct Speech {
-    /// The lines to speak now.
-    pub announcement: Vec<String>,
-    /// All lines of the screen, to be read at leisure.
-    pub description: Vec<String>,
 }
 
 /// A link for the clipboard.
@@ -81,7 +72,7 @@ pub struct Tab {
     click_targets: Vec<ClickTarget>,
     /// Whether the latest input led to another step of the run, rather than to a hint or a menu.
     has_just_stepped: bool,
-    announcer: Announcer,
+    speaker: Speaker,
     storage: LocalStorage,
     history_entry: HistoryEntry,
     /// The response to the event that is being handled.
@@ -95,7 +86,7 @@ impl Default for Tab {
             layout: Layout::default(),
             click_targets: Vec::new(),
             has_just_stepped: false,
-            announcer: Announcer::default(),
+            speaker: Speaker::default(),
             storage: LocalStorage::default(),
             history_entry: HistoryEntry::default(),
             response: Response::default(),
@@ -106,15 +97,9 @@ impl Default for Tab {
 impl Tab {
     /// Handles `event`, which happened `elapsed` after the previous one.
     pub fn handle(&mut self, elapsed: Duration, event: Event) -> Response {
-        let was_busy = self.app.is_playing_or_searching();
         let effects = self.app.tick(elapsed);
         self.perform(effects);
-        if was_busy {
-            self.announcer.skip_steps(&self.app);
-        }
-        let needs_answer = event.needs_answer();
-        let may_bring_news =
-            was_busy || matches!(event, Event::StoredByOtherTab { .. } | Event::SaveError(_));
+        self.speaker.before_event(&self.app, elapsed, &event);
         let is_key_or_click = matches!(event, Event::Key(_) | Event::Click(_) | Event::Home);
         let is_open_file_event = matches!(event, Event::OpenFile { .. });
         let previous_link = self.link_to_open_work();
@@ -137,28 +122,13 @@ impl Tab {
         let (screen, click_targets) =
             screen::render(&mut self.app, self.layout, self.has_just_stepped);
         self.click_targets = click_targets;
-        // Autoplay and searches are silent until they end.
-        let is_spoken = needs_answer || may_bring_news && !self.app.is_playing_or_searching();
         Response {
             screen,
-            speech: is_spoken.then(|| self.speak(needs_answer)),
+            speech: self.speaker.after_event(&self.app),
             is_animating: self.app.needs_frequent_ticks(),
             history,
             ..std::mem::take(&mut self.response)
         }
-    }
-
-    fn speak(&mut self, needs_answer: bool) -> Speech {
-        let mut announcement = if needs_answer {
-            self.announcer.answer_input(&self.app)
-        } else {
-            self.announcer.announce(&self.app)
-        };
-        // A key that closes a panel adds nothing to the screen, but must not seem to be lost.
-        if needs_answer && announcement.is_empty() {
-            announcement.push(self.app.heading().title);
-        }
-        Speech { announcement, description: self.announcer.description() }
     }
 
     /// Sets the current time in seconds since the Unix epoch, which dates the saved runs.

@@ -68,6 +68,10 @@ test("a question is announced with its choices, and an answer with its verdict f
   await waitForText(page, /Wrong.*two reports.*A2 to L0: p1b/, "main + #description")
 })
 
+test("a result says how to copy it", async () => {
+  assert.match(await answerTo(await listenTo("#introduction"), "End"), /^Your result.*Page 13.*Control-C/)
+})
+
 test("a key that is refused twice gets two texts that differ", async () => {
   const page = await listenTo("#sandbox")
   const [first, second] = [await answerTo(page, "h"), await answerTo(page, "h")]
@@ -94,6 +98,14 @@ test("at 200%, a laptop's text is larger, and the application still has the keys
   const [normal, zoomed] = [await open("#introduction", LAPTOP), await open("#introduction", ZOOMED_LAPTOP)]
   assert(await fontSize(zoomed, "#text") > 1.4 * await fontSize(normal, "#grid"))
   await zoomed.locator("[role=application]:focus").waitFor()
+})
+
+test("at 200%, the arrow keys scroll the text, and keep a selection in sight", async () => {
+  for (const [url, ...keys] of [["#introduction", "?"], ["#sandbox", "o"]]) {
+    const page = await open(url, ZOOMED_LAPTOP)
+    await press(page, ...keys, ...Array(8).fill("ArrowDown"))
+    assert(await page.locator("#text").evaluate(text => text.scrollTop) > 100, url)
+  }
 })
 
 async function findViolations(page) {
