@@ -31,6 +31,8 @@ struct Expected {
     /// What the last step changed in the processes that are drawn, if the frame describes that
     /// step.
     changes: Vec<Change>,
+    /// Whether the processes have boxes, which a sequence diagram replaces.
+    has_boxes: bool,
 }
 
 /// An entry that a step added to a field of a process, such as a pvalue in `accepted`.
@@ -62,6 +64,7 @@ impl Expected {
             title: frame.page_spec().title.to_string(),
             paragraphs,
             changes: narrated_changes(&tui.scene()),
+            has_boxes: !matches!(tui.scene().main_content, MainContent::SequenceOrCosts(_)),
         }
     }
 
@@ -181,11 +184,10 @@ fn screen_problems(tui: &mut Tui, expected: &Expected, sizes: &[(u16, u16)]) -> 
     for &(width, height) in sizes {
         let screen = DrawnScreen::of(tui.resize(width, height));
         let scene = tui.scene();
-        let has_boxes = !matches!(scene.main_content, MainContent::SequenceOrCosts(_));
-        let shows = |change: &Change| !has_boxes || change.is_on_screen(&screen);
+        let shows = |change: &Change| !expected.has_boxes || change.is_on_screen(&screen);
         let mut found = expected.problems(&screen.to_string(), shows);
         let mut nodes = tui.pictured_processes();
-        nodes.retain(|_| has_boxes);
+        nodes.retain(|_| expected.has_boxes);
         for process in &nodes {
             // This panics if the process isn't drawn.
             screen.node_area(*process);
@@ -225,7 +227,8 @@ fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
         let found = expected.problems(&text, |change| {
             let is_about_process =
                 |line: &&str| line.split(' ').nth(1) == Some(&format!("{}:", change.process));
-            printed.lines().rfind(is_about_process).is_some_and(|line| change.is_in(line))
+            !expected.has_boxes
+                || printed.lines().rfind(is_about_process).is_some_and(|line| change.is_in(line))
         });
         let name = &expected.name;
         problems.extend(found.iter().map(|problem| format!("{name} in line mode: {problem}")));
