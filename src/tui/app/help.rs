@@ -25,7 +25,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("2▾ L1→A0 p2a", "Message 2, in flight on its way down. Pick it to deliver it."),
     ("p2a slots 6–9", "Four messages in one label. The oldest is delivered first."),
     ("filled message", "The next to be delivered, or the cause of a milestone."),
-    ("▲ delivered ╍┓", "The message that has just arrived, and its trail."),
+    ("─╮ ━┓ ╍┓", "A message's path: in flight, pointed out, or just delivered."),
     ("✗ rejects 0.0", "A reply that refuses a request in ballot 0.0."),
     ("⊘ lost", "A message that was dropped, or sent where it can't arrive."),
     ("▿●● held", "Two messages in flight that wait for a restart or a heal."),

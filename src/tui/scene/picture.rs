@@ -3,9 +3,9 @@
 //! ```text
 //! ╭ Leader L0 ───────────────────╮                 a box (NodeView)
 //! ╰──────────────────────────────╯
-//!  ▲                                               a wire
-//!  ┃1 A0→L0 p2b(0.0, 1) next     5▾ L0 p1a(0.0)    two labels (MessageView)
-//!  ┃                             +●●               two dots
+//!               ▲                                  a wire
+//!     1▲ A0→L0 p2b(0.0, 1) next   5▾ L0 p1a(0.0)   two labels (MessageView)
+//!               ┃                 +●●              two dots
 //! ╭ Acceptor A0 ─────────────╮  ╭ Acceptor A1 ─╮
 //! ```
 //!
@@ -66,8 +66,6 @@ pub struct ClusterPicture<'a> {
     pub pictures_of_all_page_steps: Vec<Self>,
     /// Whether the user picks the steps, as in the sandbox or a task.
     pub is_interactive: bool,
-    /// Whether the new messages are one broadcast, which gets a branching wire.
-    pub(super) is_broadcast: bool,
     /// Whether steps come so fast that wires would flicker.
     pub(super) is_timed_autoplay: bool,
 }
@@ -305,7 +303,7 @@ impl MessageView<'_> {
 pub enum Prominence {
     /// The user has selected it. It is in reverse video.
     Selected,
-    /// It has a colored background, which means "look here", and a wire.
+    /// It has a colored background, which means "look here", and a heavy wire.
     Highlighted,
     /// It moves next.
     Next,
@@ -330,28 +328,15 @@ pub enum Prominence {
     Merged,
 }
 
-/// The wires of some messages, which are drawn together or not at all.
-pub struct WireView<'a> {
-    /// What it is for.
-    pub kind: WireKind,
-    /// The messages that get this wire all together, or not at all.
-    pub messages: Vec<&'a MessageView<'a>>,
-}
-
-/// What a wire is for, which determines how it is drawn.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WireKind {
-    /// `┃` A heavy line that points out one message in flight.
-    InFlight,
-    /// `╏` A dashed line along the way that a delivered message has come.
-    Delivered,
-    /// `┬` A thin line that branches to the receivers of a broadcast, left of their labels.
-    Broadcast,
-    /// Like `Broadcast`, but it runs through the labels to the middle of each receiver.
-    CenteredBroadcast,
-    /// `│` A thin line for an ordinary message. Only this kind may be added between two rows of
-    /// boxes that already have a wire.
-    Unobtrusive,
+/// How a wire is drawn. Where there is no room for all wires, the earlier variant wins.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Stroke {
+    /// `╏` The trail of the message that has just been delivered.
+    Dashed,
+    /// `┃` A message that the picture points out.
+    Heavy,
+    /// `│` Any other message that can be delivered.
+    Thin,
 }
 
 /// How far the animation of a step has come. `progress` runs from 0.0 to 1.0.

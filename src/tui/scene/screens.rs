@@ -222,7 +222,6 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         shows_details: view.shows_concept(HideableConcept::SandboxDetails),
         pictures_of_all_page_steps: Vec::new(),
         is_interactive: story.is_interactive,
-        is_broadcast: story.is_broadcast,
         is_timed_autoplay: input.is_timed_autoplay(),
     }
 }

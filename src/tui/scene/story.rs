@@ -28,7 +28,7 @@ pub(super) struct Story<'a> {
     pub(super) next: Option<&'a Envelope>,
     /// The messages that have just been lost.
     pub(super) lost: Vec<&'a Envelope>,
-    /// Whether the messages just sent are one broadcast, which is drawn as a branching line.
+    /// Whether the messages just sent are one broadcast, which a page highlights as a whole.
     pub(super) is_broadcast: bool,
     /// Whether the user picks the steps, as in the sandbox or a task.
     pub(super) is_interactive: bool,

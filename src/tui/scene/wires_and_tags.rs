@@ -1,55 +1,24 @@
 //! Decides which messages of a [`ClusterPicture`] get a wire (a line from the sender to the
 //! receiver) or a tag (a word after the label, such as "next").
 
-use itertools::Itertools;
-
-use super::picture::{
-    ClusterPicture, MessageState, MessageView, NodeBadge, Prominence, WireKind, WireView,
-};
-use crate::engine::narration::ProcessGroup;
+use super::picture::{ClusterPicture, MessageState, MessageView, NodeBadge, Prominence, Stroke};
 
 impl ClusterPicture<'_> {
-    /// Returns the wires, the most important first. Each is drawn if nothing is in its way.
-    pub fn wires(&self) -> Vec<WireView<'_>> {
-        use WireKind::{Broadcast, CenteredBroadcast, Delivered, InFlight, Unobtrusive};
+    /// Returns how to draw the wire of `message` if there is room, or `None` if it gets no wire.
+    pub fn stroke(&self, message: &MessageView<'_>) -> Option<Stroke> {
         if self.is_timed_autoplay {
-            return Vec::new();
+            return None;
         }
-        let labels = self.messages.iter().filter(|message| message.has_own_label());
-        // A solid line from a crashed sender would make it look alive.
-        let from_live_senders = labels.clone().filter(|message| !self.is_sender_down(message));
-        let matching = |test: fn(&MessageView<'_>) -> bool| {
-            from_live_senders.clone().filter(move |message| test(message))
-        };
-        let sole_match = |test| Vec::from_iter(matching(test).exactly_one().ok());
-
-        let delivered = labels.clone().filter(|message| message.is_just_delivered());
-        let mut wires = vec![
-            (Delivered, delivered.collect()),
-            (
-                InFlight,
-                sole_match(|message| message.is_subject_of_picture && message.is_in_flight()),
-            ),
-        ];
-        if self.is_broadcast {
-            let broadcast = matching(|message| {
-                message.is_just_sent && message.prominence != Prominence::PreferablyDot
-            })
-            .collect_vec();
-            wires.push((CenteredBroadcast, broadcast.clone()));
-            wires.push((Broadcast, broadcast));
+        let is_pointed_out =
+            message.is_subject_of_picture || message.prominence <= Prominence::Highlighted;
+        match message.state {
+            MessageState::JustDelivered => Some(Stroke::Dashed),
+            // A solid line from a crashed sender would make it look alive.
+            MessageState::Deliverable if self.is_sender_down(message) => None,
+            MessageState::Deliverable if is_pointed_out => Some(Stroke::Heavy),
+            MessageState::Deliverable => Some(Stroke::Thin),
+            MessageState::LinkCut | MessageState::ReceiverDown | MessageState::JustLost => None,
         }
-        let highlighted = sole_match(|message| {
-            message.prominence == Prominence::Highlighted && message.is_deliverable()
-        });
-        wires.push((InFlight, highlighted));
-        for role in ProcessGroup::ALL {
-            let waiting = matching(|message| message.is_deliverable());
-            let in_lane = waiting.filter(|message| role_below(message) == Some(role));
-            wires.push((Unobtrusive, in_lane.collect()));
-        }
-        let wires = wires.into_iter().filter(|(_, messages)| !messages.is_empty());
-        wires.map(|(kind, messages)| WireView { kind, messages }).collect()
     }
 
     /// Returns the words that follow the label of `message`, if any.
@@ -77,10 +46,4 @@ impl ClusterPicture<'_> {
         self.node(sender).is_some_and(|node| node.badge == Some(NodeBadge::Crashed))
             || self.clients.iter().any(|client| client.name.process == sender && !client.is_up)
     }
-}
-
-/// Returns the role of the boxes below the lane that `message` crosses.
-fn role_below(message: &MessageView<'_>) -> Option<ProcessGroup> {
-    ProcessGroup::of_process(message.envelope.from)
-        .max(ProcessGroup::of_process(message.envelope.to))
 }

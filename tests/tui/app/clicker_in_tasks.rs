@@ -120,7 +120,7 @@ fn move_is_retraced_even_from_the_page_before_but_not_after_an_undo() {
 
 #[test]
 fn message_has_its_digit_again_after_its_receiver_restarts() {
-    stable_storage("2").shows("2 L1→A1 p1a").press("c A 1 r A 1 2").shows("A1 adopts");
+    stable_storage("2").shows("2▾ L1→A1 p1a").press("c A 1 r A 1 2").shows("A1 adopts");
 }
 
 #[test]

@@ -14,7 +14,7 @@ use crate::tui::fixtures::{
 
 #[test]
 fn click_on_a_message_delivers_it() {
-    sandbox_after("elect L0").click_on("3 L0→A2 p1a").shows("A2 adopts");
+    sandbox_after("elect L0").click_on("3▾ L0→A2 p1a").shows("A2 adopts");
 }
 
 #[test]
@@ -35,7 +35,7 @@ fn click_on_a_node_inspects_it() {
 fn faults_can_be_injected_by_mouse_alone() {
     let mut tui = sandbox_after("elect L0");
     tui.resize(100, 30);
-    tui.click_on("[f] faults").click_on("drop").click_on("3 L0→A2 p1a").shows("lost");
+    tui.click_on("[f] faults").click_on("drop").click_on("3▾ L0→A2 p1a").shows("lost");
     tui.click_on("[f] faults").click_on("crash").click_on("[A1]");
     assert!(!tui.is_up("A1"));
     tui.click_on("[f] faults")

@@ -32,7 +32,7 @@ fn leader_is_marked_phase_1_and_then_active() {
 #[test]
 fn digit_delivers_the_message_labeled_with_it() {
     let mut tui = sandbox_after("elect L0");
-    tui.shows("3 L0→A2 p1a(0.0)");
+    tui.shows("3▾ L0→A2 p1a(0.0)");
     tui.press("3").shows("A2 adopts");
     tui.press("9").shows("No message is numbered 9.");
     assert_eq!(tui.step_number(), 2);

@@ -455,7 +455,7 @@ fn digits_of_a_task_look_like_keys_and_a_replaced_proposal_keeps_its_colors() {
         found.unwrap()[0].clone()
     };
     let mut tui = introduction_at("fool a careful leader");
-    assert_ne!(cell_at(&tui, "1 p1b").bg, cell_at(&tui, " p1b").bg);
+    assert_ne!(cell_at(&tui, "1▴ p1b").bg, cell_at(&tui, " p1b").bg);
     let bobs_color = cell_at(&tui, "Bob⟩").fg;
     assert_eq!(cell_at(tui.press("3 2"), "Bob → Ann").fg, bobs_color);
 }

@@ -196,7 +196,7 @@ fn title_is_filled_for_an_active_leader_and_not_for_an_abandoned_ballot() {
 fn selection_takes_the_reverse_video_from_the_changed_value() {
     let mut tui = sandbox_after("elect L0; deliver L0>A0");
     assert_eq!(DrawnScreen::of(&tui).reversed_text(), "ballot_num: 0 → 0.0");
-    assert_eq!(DrawnScreen::of(tui.press("down")).reversed_text(), "2 L0→A1 p1a(0.0)");
+    assert_eq!(DrawnScreen::of(tui.press("down")).reversed_text(), "2▾ L0→A1 p1a(0.0)");
 }
 
 #[test]

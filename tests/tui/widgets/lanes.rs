@@ -2,9 +2,9 @@
 //!
 //! ```text
 //! ┗━━ slot 2 ○ ○ ○ 2 to go ┛ ║
-//!  ▲                         ║   a wire's arrowhead, and a wall
-//!  ┃1 A0→L0 p2b(0.0, 2) next ║   a label on the wire
-//!  ┃                 held ●●▹║   two dots
+//!              ▲             ║   a wire's arrowhead, and a wall
+//!   1▲ A0→L0 p2b(0.0,2) next ║   a label on the wire
+//!              ┃     held ●●▹║   two dots
 //! ╭ Acceptor A0 ────── 0.0 ╮ ║
 //! ```
 //!
@@ -25,28 +25,30 @@ use paxoscope::tui::widgets::screens::phone;
 use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::Color;
 
+use super::wires::assert_wires_are_true;
 use crate::common::screen::Tui;
 use crate::{full_case_count, reduced_in_debug_build, sample_in_debug_build};
 
 use crate::tui::fixtures::{
-    DrawnScreen, for_each_sampled_lesson_frame, play_at_random, sandbox, sandbox_after, slide,
+    DrawnScreen, for_each_sampled_lesson_frame, play_at_random, sandbox, sandbox_after,
 };
 
-const WIRE_SYMBOLS: &str = "─│╭╮╰╯├┤┬┴┼━┃┏┓┗┛╍╏";
+const WIRE_SYMBOLS: &str = "─│╭╮╰╯├┤┬┴┼━┃┏┓┗┛┣┫┳┻╋╍╏";
 
 impl DrawnScreen {
     /// Returns the label of the message that has been delivered, from its arrowhead to its tag.
-    fn delivered_label(&self) -> Option<Rect> {
+    pub(super) fn delivered_label(&self) -> Option<Rect> {
         let right = self.cluster_area().right();
         let is_in_flight = |at: Position| self.labels().any(|(_, area)| area.contains(at));
         self.lane_cells("▲▼").into_iter().find_map(|Position { x, y }| {
             let text = self.text_in(Rect::new(x, y, right - x, 1));
-            let label = text.split("  ").next()?.split(" delivered").next()?;
-            let mut symbols = label.chars().skip(1).skip_while(|symbol| "✗ ".contains(*symbol));
-            let names_sender = symbols.next().is_some_and(|symbol| "ACLR".contains(symbol));
-            let is_clickable = is_in_flight(Position::new(x + 2, y));
-            (names_sender && !is_clickable)
-                .then(|| Rect::new(x, y, label.chars().count() as u16, 1))
+            let text = text.split("  ").next()?.split(" ▲").next()?.split(" ▼").next()?;
+            let label = text.split(|symbol| WIRE_SYMBOLS.contains(symbol)).next()?;
+            let label = label.split_inclusive(" delivered").next()?;
+            let is_free = |dx: &u16| !is_in_flight(Position::new(x + dx, y));
+            let width = (0..label.chars().count() as u16).take_while(is_free).count();
+            let has_text = label.chars().take(width.min(4)).any(char::is_alphabetic);
+            (has_text && !label.contains("held")).then(|| Rect::new(x, y, width as u16, 1))
         })
     }
 
@@ -60,30 +62,10 @@ impl DrawnScreen {
         let y = if is_up { head.y - 1 } else { head.y + 1 };
         self.node_at(Position::new(head.x, y))
     }
-
-    /// Returns the messages whose labels touch the wire that ends at `head`.
-    fn messages_on_wire(&self, head: Position) -> Vec<&Envelope> {
-        let mut unvisited = self.lane_cells(WIRE_SYMBOLS);
-        let mut wire = vec![head];
-        while let Some(index) = unvisited.iter().position(|cell| {
-            let distance = |other: &Position| cell.x.abs_diff(other.x) + cell.y.abs_diff(other.y);
-            wire.iter().any(|other| distance(other) == 1)
-        }) {
-            wire.push(unvisited.swap_remove(index));
-        }
-        // A wire runs along the left of its label, or else under it.
-        let is_on_wire = |area: &Rect| {
-            let above_and_below = area.outer(Margin::new(0, 1));
-            wire.contains(&Position::new(area.x.max(1) - 1, area.y))
-                || wire.iter().any(|cell| cell.x == head.x && above_and_below.contains(*cell))
-        };
-        let labels = self.labels().filter(|(_, area)| is_on_wire(area));
-        labels.map(|(envelope, _)| envelope).collect()
-    }
 }
 
-/// Asserts that the label of the delivered message names its sender and kind, and points at its
-/// receiver. Returns `false` if no such label is drawn.
+/// Asserts that the label of the delivered message names its kind, points at its receiver, and names
+/// its sender or has a trail. Returns `false` if no such label is drawn.
 fn assert_delivery_is_named(screen: &DrawnScreen, tui: &Tui) -> bool {
     let Some(label) = screen.delivered_label() else {
         return false;
@@ -92,7 +74,8 @@ fn assert_delivery_is_named(screen: &DrawnScreen, tui: &Tui) -> bool {
         panic!("nothing was delivered:\n{screen}")
     };
     let text = screen.text_in(label);
-    assert!(text.contains(&envelope.from.to_string()), "{screen}");
+    let names_sender = text.contains(&envelope.from.to_string());
+    assert!(names_sender || assert_wires_are_true(tui).contains(envelope), "{screen}");
     assert!(text.contains(&envelope.message.kind().to_string()), "{screen}");
     let is_pointed_out = envelope.message.is_rejection() || is_at_milestone(tui);
     assert_eq!(
@@ -133,44 +116,11 @@ fn assert_only_next_is_filled(screen: &DrawnScreen, tui: &Tui) {
     assert_eq!(filled, expected, "{screen}");
 }
 
-/// Asserts that each wire ends at the receiver of a message on it. Returns the number of wires.
-fn assert_wires_point_at_receivers(screen: &DrawnScreen) -> usize {
-    assert_eq!(screen.lane_cells("◀▶"), [], "{screen}");
-    let labels: Vec<Rect> =
-        screen.labels().map(|(_, area)| area).chain(screen.delivered_label()).collect();
-    let mut heads = screen.lane_cells("▲▼");
-    heads.retain(|head| !labels.iter().any(|label| label.contains(*head)));
-    for head in &heads {
-        let mut messages = screen.messages_on_wire(*head).into_iter();
-        let target = screen.target_of(*head);
-        // A client has no box for the wire to point at.
-        let points_at_receiver = |envelope: &Envelope| {
-            target == Some(envelope.to) || matches!(envelope.to, ProcessId::Client(_))
-        };
-        assert!(messages.any(points_at_receiver), "{head}\n{screen}");
-    }
-    heads.len()
-}
-
-/// Asserts that an arrowhead touches only its own label, a label on its wire, or a line.
-fn assert_no_arrowhead_touches_another_label(screen: &DrawnScreen) {
-    for head in screen.lane_cells("▲▼") {
-        let on_wire = screen.messages_on_wire(head);
-        let own: Vec<Rect> = screen
-            .labels()
-            .filter(|(envelope, area)| area.contains(head) || on_wire.contains(envelope))
-            .map(|(_, area)| area)
-            .collect();
-        for x in head.x.checked_sub(1).into_iter().chain([head.x + 1]) {
-            let beside = Position::new(x, head.y);
-            let text = screen.text_in(Rect::new(beside.x, beside.y, 1, 1));
-            let is_line = WIRE_SYMBOLS.contains(&text) || " ║".contains(&text);
-            // The label of a delivered message starts at its arrowhead, and can't be clicked.
-            let is_delivered = beside.x >= head.x
-                && screen.delivered_label().is_some_and(|label| label.contains(head));
-            let is_own = own.iter().any(|area| area.contains(beside));
-            assert!(is_line || is_own || is_delivered, "{head}\n{screen}");
-        }
+/// Asserts that the arrowhead of the delivered message doesn't touch a label or a dot on its left.
+fn assert_delivery_touches_no_other_message(screen: &DrawnScreen) {
+    if let Some(label) = screen.delivered_label().filter(|label| label.x > 0) {
+        let before = screen.buf[(label.x - 1, label.y)].symbol();
+        assert!(WIRE_SYMBOLS.contains(before) || " ║".contains(before), "{screen}");
     }
 }
 
@@ -221,9 +171,16 @@ fn assert_walls_are_whole(screen: &DrawnScreen, walls: usize) {
 fn labels_wires_dots_and_walls_match_the_state_in_random_runs() {
     let (mut deliveries, mut wires, mut held, mut lost_and_held) = (0, 0, 0, 0);
     let sizes = [(80, 24), (100, 30), (120, 36)];
-    for (seed, size) in
-        sample_in_debug_build(itertools::iproduct!(crate::seeds(full_case_count(4)), sizes))
-    {
+    let random_runs = itertools::iproduct!(crate::seeds(full_case_count(4)), sizes);
+    // In a partition, a wire once missed its label in a wide column (`SEED` 1902), and an arrowhead
+    // touched its neighbor's label in a narrow one (`SEED` 1906).
+    let fixed_runs = [
+        (1_902_000_001, sizes[1]),
+        (1_902_000_003, sizes[1]),
+        (1_906_000_001, sizes[2]),
+        (1_906_000_003, sizes[2]),
+    ];
+    for (seed, size) in sample_in_debug_build(random_runs).chain(fixed_runs) {
         let mut steps = 0;
         play_at_random(seed, size, |tui| {
             steps += 1;
@@ -237,9 +194,9 @@ fn labels_wires_dots_and_walls_match_the_state_in_random_runs() {
                 return;
             }
             deliveries += usize::from(assert_delivery_is_named(&screen, tui));
-            wires += assert_wires_point_at_receivers(&screen);
+            wires += assert_wires_are_true(tui).len();
             held += assert_held_messages_are_dots_on_their_senders_side(&screen, tui);
-            assert_no_arrowhead_touches_another_label(&screen);
+            assert_delivery_touches_no_other_message(&screen);
             lost_and_held += usize::from(assert_lost_and_held_do_not_touch(&screen));
             assert_walls_are_whole(&screen, scene.picture.sides.len() - 1);
         });
@@ -272,11 +229,12 @@ fn default_run_tags_the_next_message_and_names_each_delivered_reply() {
 
 #[test]
 fn broadcast_fans_out_to_every_receiver() {
-    let screen = DrawnScreen::of(&sandbox_after("elect L1"));
+    let tui = sandbox_after("elect L1");
+    let screen = DrawnScreen::of(&tui);
     let targets: BTreeSet<_> =
         screen.lane_cells("▼").into_iter().filter_map(|head| screen.target_of(head)).collect();
     assert_eq!(targets.len(), 3, "{screen}");
-    assert_eq!(assert_wires_point_at_receivers(&screen), 3);
+    assert_eq!(assert_wires_are_true(&tui).len(), 3);
 }
 
 #[test]
@@ -307,20 +265,20 @@ fn overflow_dots_are_apart_from_the_labels_and_not_in_a_box_title() {
 }
 
 #[test]
-fn no_arrowhead_touches_another_label_in_a_lesson() {
+fn delivered_message_touches_no_other_in_a_lesson() {
     for_each_sampled_lesson_frame(|tui| {
         let screen = DrawnScreen::of(tui);
         if screen.nodes().next().is_some() {
-            assert_no_arrowhead_touches_another_label(&screen);
+            assert_delivery_touches_no_other_message(&screen);
         }
     });
 }
 
 /// Presses Space `presses` times, and returns the screens before and after each *jump*: a step that
-/// moves the label of a message without having sent or delivered that message.
+/// changes the row of a label without having sent or delivered that message.
 fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
-    let places = |screen: &DrawnScreen| -> BTreeMap<Envelope, Position> {
-        screen.labels().map(|(envelope, area)| (envelope.clone(), area.as_position())).collect()
+    let places = |screen: &DrawnScreen| -> BTreeMap<Envelope, u16> {
+        screen.labels().map(|(envelope, area)| (envelope.clone(), area.y)).collect()
     };
     let mut label_jumps = Vec::new();
     for _ in 0..presses {
@@ -385,25 +343,12 @@ fn milestone_fills_its_cause_and_the_next_message_keeps_its_tag_apart_from_its_n
 }
 
 #[test]
-fn messages_with_a_column_each_get_a_wire_each_and_on_a_slide_name_no_ends() {
-    for (width, height) in [(80, 24), (160, 45)] {
-        for (number, wires) in [(25, 3), (27, 3), (32, 3), (35, 2)] {
-            let screen = DrawnScreen::of(slide(number, 1).resize(width, height));
-            assert_eq!(assert_wires_point_at_receivers(&screen), wires, "{screen}");
-            assert!(
-                screen.labels().all(|(_, area)| !screen.text_in(area).contains("L0")),
-                "{screen}"
-            );
-        }
-    }
-}
-
-#[test]
 fn arrows_of_a_broadcast_point_at_the_middle_of_a_box_and_stay_there() {
     let mut tui = sandbox();
     for count in [3, 2] {
         let screen = DrawnScreen::of(tui.press("space"));
-        let heads = screen.lane_cells("▼");
+        let mut heads = screen.lane_cells("▼");
+        heads.retain(|head| !screen.labels().any(|(_, label)| label.contains(*head)));
         assert_eq!(heads.len(), count, "{screen}");
         for head in heads {
             let target = screen.node_area(screen.target_of(head).unwrap());

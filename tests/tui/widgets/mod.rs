@@ -17,3 +17,4 @@ mod page_panels;
 mod popups;
 mod sequence_diagram;
 mod snapshots;
+mod wires;

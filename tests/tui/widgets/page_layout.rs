@@ -115,7 +115,8 @@ fn dashed_path_of_a_delivered_reply_lines_up_with_its_arrowhead() {
             assert_eq!(arrowhead.x, trail.x, "{screen}");
         }
     }
-    sandbox().repeat("space", 5).shows("▲ A1→L0 p1b(0.0, []) ╍");
+    let screen = DrawnScreen::of(sandbox().repeat("space", 5));
+    assert_eq!(screen.lane_cells("▲")[0].x, screen.lane_cells("┗")[0].x, "{screen}");
 }
 
 #[test]

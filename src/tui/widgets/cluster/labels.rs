@@ -23,7 +23,7 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Detail, Envelope, Notation};
 use crate::engine::wording::truncate;
 use crate::tui::app::ClickTarget;
-use crate::tui::scene::picture::{ClusterPicture, MessageState, MessageView, Prominence, WireKind};
+use crate::tui::scene::picture::{ClusterPicture, MessageState, MessageView, Prominence};
 use crate::tui::widgets::text::{display_width, highlight_notation, message_style};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN, REJECTION_FILL, SELECTED};
 use crate::tui::widgets::{ClickAreas, theme};
@@ -87,11 +87,12 @@ pub(super) struct MessageLabel<'a> {
     pub(super) anchor: ProcessId,
     pub(super) direction: Direction,
     pub(super) picture: &'a ClusterPicture<'a>,
-    /// The message's wire, if any. A wire shows the direction, so the label needs no arrowhead.
-    pub(super) wire: Option<WireKind>,
+    /// Whether a wire shows the message's ends and direction, so that the label need not.
+    pub(super) relies_on_wire: bool,
 }
 
 /// A label with its text and its place.
+#[derive(Clone)]
 pub(super) struct PlacedLabel {
     /// `None` once the message is no longer in flight.
     click_target: Option<ClickTarget>,
@@ -162,6 +163,19 @@ impl MessageLabel<'_> {
         self.width_of(self.ends_to_try()[0], Contents::WithPvalues(Detail::Full))
     }
 
+    /// Like [`Self::compact_width`], but with the tag even if it is optional.
+    pub(super) fn compact_width_with_tag(self) -> u16 {
+        let contents = Contents::WithPvalues(Detail::Compact);
+        self.width_of(self.shortest_ends(), contents) + display_width(&self.tag())
+    }
+
+    /// Returns the width of the longest wording that fits in `max_width` columns. It is the same
+    /// whether or not the label is tagged or highlighted.
+    pub(super) fn width_without_tag(self, max_width: u16) -> u16 {
+        let message = &MessageView { prominence: Prominence::Waiting, ..self.message.clone() };
+        display_width(&MessageLabel { message, ..self }.longest_text_within(max_width))
+    }
+
     fn width_of(self, ends: NamedEnds, contents: Contents) -> u16 {
         let wording = Wording { ends, contents, has_note: true, has_space_after_arrowhead: true };
         display_width(&self.text(wording))
@@ -187,11 +201,10 @@ impl MessageLabel<'_> {
     /// Returns the tag if the label would mislead without it, and otherwise an empty string.
     ///
     /// A delivered message is drawn at its receiver, and without "delivered" it would seem to be
-    /// waiting there. That can't happen if a wire shows the delivery. Nor can it happen to an
-    /// acceptor's reply, because such replies wait at the acceptor.
+    /// waiting there. That can't happen to an acceptor's reply, which waits at the acceptor.
     fn required_tag(self) -> String {
         let is_from_acceptor = matches!(self.message.envelope.from, ProcessId::Acceptor(_));
-        if self.message.is_just_delivered() && !is_from_acceptor && self.wire.is_none() {
+        if self.message.is_just_delivered() && !is_from_acceptor {
             self.tag()
         } else {
             String::new()
@@ -201,7 +214,7 @@ impl MessageLabel<'_> {
     /// Picks the wording that fits `room`, and places the label at the left edge of `room`.
     pub(super) fn place(self, room: Rect) -> PlacedLabel {
         // An optional tag must not push out any of the contents.
-        let has_room_for_tag = self.compact_width() + display_width(&self.tag()) <= room.width;
+        let has_room_for_tag = self.compact_width_with_tag() <= room.width;
         let tag = if has_room_for_tag { self.tag() } else { self.required_tag() };
         let text_width = room.width.saturating_sub(display_width(&tag));
         let text = self.longest_text_within(text_width);
@@ -324,12 +337,13 @@ impl MessageLabel<'_> {
         wordings
     }
 
-    /// Returns the last resort: `p1a(0.0)` or, if an end has to be named, `L0 p1a`.
+    /// Returns the last resort: `p1a(0.0)` or, beside an end or "delivered", just `p1a`.
     fn shortest_wording(self) -> Wording {
         let ends = self.shortest_ends();
-        let contents = match ends {
-            NamedEnds::Neither => Contents::WithPvalueCount(Detail::Minimal),
-            NamedEnds::Both | NamedEnds::Sender => Contents::KindOnly,
+        let contents = if ends == NamedEnds::Neither && !self.message.is_just_delivered() {
+            Contents::WithPvalueCount(Detail::Minimal)
+        } else {
+            Contents::KindOnly
         };
         Wording { ends, contents, has_note: false, has_space_after_arrowhead: false }
     }
@@ -339,14 +353,13 @@ impl MessageLabel<'_> {
         use NamedEnds::{Both, Neither, Sender};
         let is_at_receiver = self.anchor == self.message.envelope.to;
         if self.message.is_just_delivered() {
-            return &[Both, Sender];
+            return if self.relies_on_wire { &[Both, Sender, Neither] } else { &[Both, Sender] };
         }
         if self.message.is_held() && !is_at_receiver {
             // Always name the receiver, because that is the process that the message can't reach.
             return &[Both];
         }
-        // A wire shows both ends. A user who picks messages still looks for them by name.
-        if self.wire.is_some() && !self.picture.is_interactive {
+        if self.relies_on_wire {
             return &[Neither];
         }
         if is_at_receiver { &[Both, Sender, Neither] } else { &[Both, Neither] }
@@ -415,7 +428,7 @@ impl MessageLabel<'_> {
         match self.message.state {
             MessageState::JustLost => "⊘".to_owned(),
             MessageState::JustDelivered => large.to_string(),
-            MessageState::Deliverable if self.wire.is_some() => String::new(),
+            MessageState::Deliverable if self.relies_on_wire => String::new(),
             // In a narrow label, the cross replaces the arrowhead.
             MessageState::Deliverable if is_rejection && wording.ends == NamedEnds::Neither => {
                 String::new()

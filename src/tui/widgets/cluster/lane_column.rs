@@ -19,7 +19,7 @@ use super::layout::{ClusterLayout, NodeBoxAndLane};
 use super::node::MIN_PADDED_BOX_WIDTH;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::Envelope;
-use crate::tui::scene::picture::{MessageState, MessageView, WireKind};
+use crate::tui::scene::picture::{MessageState, MessageView};
 
 /// The column of a lane in which a message waits.
 #[derive(Clone, Copy)]
@@ -45,12 +45,14 @@ enum Placement {
 impl LaneColumn {
     /// Returns the column of `message`, or `None` if neither of its ends has a box.
     pub(super) fn of(layout: &ClusterLayout<'_>, message: &MessageView<'_>) -> Option<Self> {
-        let [anchor, other_end] = message.state.anchor_and_other_end(message.envelope);
-        let column = Self::at_anchor(layout, anchor, other_end)?;
+        let [anchor, other_end] = MessageState::Deliverable.anchor_and_other_end(message.envelope);
+        let usual_column = Self::at_anchor(layout, anchor, other_end);
         if message.state != MessageState::LinkCut {
-            return Some(column);
+            return usual_column;
         }
 
+        let [anchor, other_end] = message.state.anchor_and_other_end(message.envelope);
+        let column = Self::at_anchor(layout, anchor, other_end)?;
         let side = layout.partition_side_of(anchor);
         let lane = layout.widen_to_walls(side, column.area);
         let columns = layout.lane_columns(lane);
@@ -59,11 +61,7 @@ impl LaneColumn {
             Ordering::Greater => (Direction::Right, columns.last()),
             // The cut links don't split the cluster into sides, so there is no wall. The message
             // stays where it was before its link was cut.
-            Ordering::Equal => {
-                let [anchor, other_end] =
-                    MessageState::Deliverable.anchor_and_other_end(message.envelope);
-                return Self::at_anchor(layout, anchor, other_end);
-            }
+            Ordering::Equal => return usual_column,
         };
         Some(Self {
             process: anchor,
@@ -75,7 +73,7 @@ impl LaneColumn {
 
     /// Returns the column of `anchor` in the lane that leads to `other_end`. If `anchor` has no
     /// box, or no column in that lane, returns the column of `other_end`.
-    pub(super) fn at_anchor(
+    fn at_anchor(
         layout: &ClusterLayout<'_>,
         anchor: ProcessId,
         other_end: ProcessId,
@@ -122,28 +120,19 @@ impl LaneColumn {
         if envelope.to == self.process { toward_box } else { toward_box.opposite() }
     }
 
-    /// Returns the `x` at which a wire (a line between two boxes) of `kind` meets the box.
-    pub(super) fn wire_x(self, kind: WireKind, envelope: &Envelope) -> u16 {
-        if self.centers_wire(kind, envelope) {
-            self.area.x + self.area.width / 2
-        } else {
-            self.gutter_x()
-        }
+    /// Returns the box of the column's process, and the *hub*: the box at the other end of
+    /// `envelope`. Returns `None` unless they face each other across the lane.
+    pub(super) fn own_box_and_hub(
+        self,
+        layout: &ClusterLayout<'_>,
+        envelope: &Envelope,
+    ) -> Option<[Rect; 2]> {
+        let hub = if self.process == envelope.from { envelope.to } else { envelope.from };
+        layout.boxes_across_one_lane(self.process, hub)
     }
 
-    /// Returns `true` if the wire of `envelope` runs under its label to the middle of the box.
-    pub(super) fn centers_wire(self, kind: WireKind, envelope: &Envelope) -> bool {
-        match kind {
-            WireKind::CenteredBroadcast => true,
-            // A request's arrow stays where its broadcast had it, given a row above and below the
-            // label. A reply's wire stays at the left, where it was when the reply was pointed out.
-            WireKind::Unobtrusive => envelope.to == self.process && self.lane.height >= 3,
-            WireKind::InFlight | WireKind::Delivered | WireKind::Broadcast => false,
-        }
-    }
-
-    /// Returns the `x` that is kept free for wires, just left of the labels.
-    fn gutter_x(self) -> u16 {
+    /// Returns the `x` that waiting labels leave free. The label of a delivered message starts there.
+    pub(super) fn gutter_x(self) -> u16 {
         let padding = u16::from(self.area.width >= MIN_PADDED_BOX_WIDTH);
         self.area.x + padding
     }

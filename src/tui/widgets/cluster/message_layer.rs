@@ -1,45 +1,47 @@
 //! Places and draws the messages in the lanes, the gaps between the rows of boxes. A message is a
 //! label (its text) or a dot, and may have a wire (a line from its sender to its receiver).
 //!
-//! Messages are placed in three passes, each of which takes the room that the earlier ones have
-//! left:
-//!
 //! ```text
 //! ╰────────────────────────╯
-//!  ▲ A0 p1b(0.0, []) delivered                      2. the delivered message, at its receiver
-//!  ╏                         2▾ L0 p1a(0.0)         1. the waiting messages, a Stack per column
-//!  ╏                                                3. the wires, where nothing is in their way
+//!  ▲ p1b(0.0,[]) delivered ╰─────────╮
+//!  ╏                         2▾ L0→A1 p1a(0.0)
+//!  ╏                                 ▼
 //! ╭ Acceptor A0 ───────────╮╭ Acceptor A1 ────╮
 //! ```
 //!
-//! There is one exception: if an important delivered message finds no room, its place is reserved
-//! and the first pass is repeated.
+//! There are four passes, each of which takes the room that the earlier ones have left:
+//!
+//! 1. The waiting messages get rows, in a [`Stack`] for each column.
+//! 2. The delivered message is put at its receiver. If it is important and finds no room, its place
+//!    is reserved and the first pass is repeated.
+//! 3. The wires are routed around the labels and dots.
+//! 4. A label that has a wire to itself may drop what the wire shows.
 //!
 //! A step is taken at once, and animated afterward. While its message travels, the screen shows the
 //! state before the step.
 
 use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Margin, Position, Rect};
+use ratatui::layout::{Position, Rect};
 
 use super::dots::{DotFormat, DotRow, Dots};
 use super::labels::{MessageLabel, PlacedLabel};
 use super::layout::ClusterLayout;
-use super::route::{Route, position_along};
+use super::router::{Route, middle, widen};
 use super::stack::{LabelSpot, Stack};
-use super::wires::Wire;
-use crate::engine::sim::Envelope;
-use crate::tui::scene::picture::{MessageView, Motion, Prominence, WireKind, WireView};
+use super::wires::{Wire, draw_wires, route_wires};
+use crate::tui::scene::picture::{MessageView, Motion, Prominence};
 use crate::tui::widgets::ClickAreas;
-use crate::tui::widgets::text::message_style;
-use crate::tui::widgets::theme::DIM;
 
-/// The labels, dots and wires of one screen, with their places.
+/// In an animation, a move by one row takes as long as a move by this many columns. Otherwise a
+/// label would cross the lane too fast to be seen.
+const COLUMN_MOVES_PER_ROW_MOVE: usize = 4;
+
+/// The labels and dots of one screen, with their places.
 pub(super) struct MessageLayer<'a> {
     layout: &'a ClusterLayout<'a>,
     spots: Vec<LabelSpot<'a>>,
     dots: Vec<(DotRow<'a>, Rect)>,
-    wires: Vec<Wire>,
 }
 
 /// Placing labels and dots.
@@ -72,7 +74,6 @@ impl<'a> MessageLayer<'a> {
         if let Some(spot) = delivered {
             layer.add_delivered(spot, &displaced);
         }
-        layer.add_wires();
         layer
     }
 
@@ -83,7 +84,7 @@ impl<'a> MessageLayer<'a> {
         mut spots: Vec<LabelSpot<'a>>,
         reserved: Rect,
     ) -> (Self, Dots<'a>) {
-        let mut layer = Self { layout, spots: Vec::new(), dots: Vec::new(), wires: Vec::new() };
+        let mut layer = Self { layout, spots: Vec::new(), dots: Vec::new() };
         spots.sort_by_key(|spot| spot.column.area.as_position());
         let mut displaced = Dots::default();
         for column in spots.chunk_by(|first, second| first.column.area == second.column.area) {
@@ -104,13 +105,40 @@ impl<'a> MessageLayer<'a> {
             self.dots.push(delivered.share_row_with(displaced, DotFormat::WithWords));
             self.spots.push(delivered);
         } else if delivered.label.fits(room.width) {
-            delivered.area = delivered.area.intersection(room);
+            delivered.area = self.delivered_label_area(&delivered, room);
             self.spots.push(delivered);
         }
     }
 
+    /// Returns the part of `room` that wires have to leave to the label of a delivered message.
+    fn delivered_label_area(&self, spot: &LabelSpot<'_>, room: Rect) -> Rect {
+        let (column, needed) = (spot.column, spot.area.intersection(room));
+        let center = middle(column.area);
+        let before_next_wire = room.right().min(center + column.area.width - 1);
+        if !spot.is_at_sender() {
+            // An arrow that has its column to itself points as close to the middle as it can.
+            let has_own_arrow = column.lane.height > 2 && !self.shares_column(spot);
+            let x = center.min(before_next_wire.saturating_sub(needed.width)).max(needed.x);
+            return if has_own_arrow { Rect { x, ..needed } } else { needed };
+        }
+        // A reply claims room for the word "delivered", unless the requests that are still in
+        // flight would then have no port on the hub, or no way to the next column.
+        let on_wire = MessageLabel { relies_on_wire: true, ..spot.label };
+        let with_tag = needed.union(Rect { width: on_wire.compact_width_with_tag(), ..needed });
+        let boxes = column.own_box_and_hub(self.layout, spot.label.message.envelope);
+        let leaves_port = boxes.is_some_and(|[_, hub]| with_tag.right() + 2 < hub.right());
+        if leaves_port && with_tag.right() <= before_next_wire { with_tag } else { needed }
+    }
+
+    /// Returns `true` if another label waits in the column of `spot`.
+    fn shares_column(&self, spot: &LabelSpot<'_>) -> bool {
+        self.other_spots(spot).any(|other| {
+            other.column.area == spot.column.area && !other.label.message.is_just_delivered()
+        })
+    }
+
     /// Returns the free part of the row of `spot`: from the spot's left edge to one blank before
-    /// the next label, dots or wire. The result is empty if another message is at or next to that
+    /// the next label or dots. The result is empty if another message is at or next to that
     /// edge.
     fn room_to_the_right(&self, spot: &LabelSpot<'_>) -> Rect {
         let Rect { x, y, .. } = spot.area;
@@ -118,13 +146,8 @@ impl<'a> MessageLayer<'a> {
             return Rect::new(x, y, 0, 1);
         }
         let labels = self.other_spots(spot).map(|other| other.area);
-        // A wire at `x` itself is the label's own.
-        let wires = self.wire_areas().filter(|area| area.x > x);
-        let right = chain!(labels, self.dot_areas(), wires)
-            .filter(|obstacle| obstacle.y == y && obstacle.right() > x)
-            .map(|obstacle| obstacle.x.saturating_sub(1))
-            .fold(spot.column.lane.right(), u16::min);
-        Rect::new(x, y, right.saturating_sub(x), 1)
+        let rest_of_row = Rect::new(x, y, spot.column.lane.right().saturating_sub(x), 1);
+        cut_before(rest_of_row, chain(labels, self.dot_areas()))
     }
 
     /// Returns `true` if an arrowhead at `position` would seem to belong to the label or the dot of
@@ -144,147 +167,59 @@ impl<'a> MessageLayer<'a> {
     fn dot_areas(&self) -> impl Iterator<Item = Rect> {
         self.dots.iter().map(|(_, area)| *area)
     }
-
-    fn wire_areas(&self) -> impl Iterator<Item = Rect> {
-        self.wires.iter().flat_map(Wire::areas)
-    }
 }
 
-/// Moves the `spot` of a delivered message to the end of its route, so that the label's arrowhead
-/// touches the receiver.
+/// Moves the `spot` of a delivered message, so that the label's arrowhead touches the receiver.
 fn move_to_receiver<'a>(
     layout: &ClusterLayout<'_>,
     mut spot: LabelSpot<'a>,
 ) -> Option<LabelSpot<'a>> {
-    let route = Route::new(layout, spot.label, WireKind::Delivered)?;
-    let end = route.positions.last()?;
-    let area = Rect::new(end.x, end.y, spot.label.compact_width(), 1);
-    spot.area = area.intersection(spot.column.lane);
+    let (column, rows) = (spot.column, spot.column.rows());
+    let row = if spot.is_at_sender() { rows.last()? } else { rows.first()? };
+    let mut area = Rect::new(column.gutter_x(), row.y, spot.label.compact_width(), 1);
+    if spot.is_at_sender()
+        && let Some([_, receiver]) = column.own_box_and_hub(layout, spot.label.message.envelope)
+        && (!(receiver.x..receiver.right() - 1).contains(&area.x)
+            || area.right() > column.lane.right())
+    {
+        area.x = receiver.x + 1;
+    }
+    spot.area = area.intersection(column.lane);
     Some(spot)
 }
 
-/// Returns `area` with one more column on either side.
-fn widen(area: Rect) -> Rect {
-    area.outer(Margin::new(1, 0))
+/// Returns the start of `row`, up to one blank before the first of the `obstacles` in it.
+fn cut_before(row: Rect, obstacles: impl Iterator<Item = Rect>) -> Rect {
+    let right = obstacles
+        .filter(|obstacle| obstacle.intersects(Rect { width: row.width + 1, ..row }))
+        .map(|obstacle| obstacle.x.saturating_sub(1))
+        .fold(row.right(), u16::min);
+    Rect { width: right.saturating_sub(row.x), ..row }
 }
 
-/// Returns `true` if one branching wire shows where both messages go, in the color of both.
-fn may_share_wire(first: &Envelope, second: &Envelope) -> bool {
-    let has_common_end = first.from == second.from || first.to == second.to;
-    has_common_end && first.message.ballot() == second.message.ballot()
-}
-
-/// Placing wires.
-impl MessageLayer<'_> {
-    /// Adds the picture's wires that fit.
-    fn add_wires(&mut self) {
-        for view in self.layout.picture.wires() {
-            for (index, wire) in self.wires_if_all_fit(&view).unwrap_or_default() {
-                self.spots[index].label.wire = Some(view.kind);
-                self.wires.push(wire);
-            }
-        }
-    }
-
-    /// Returns a wire for each message of `view` that lacks one, with the index of its spot.
-    /// Returns `None` unless each has a label, a column to itself and room for its wire. Otherwise
-    /// two equal messages would be drawn differently.
-    fn wires_if_all_fit(&self, view: &WireView<'_>) -> Option<Vec<(usize, Wire)>> {
-        let has_boxes = |message: &&&MessageView<'_>| {
-            self.layout.boxes_across_one_lane(message.envelope.from, message.envelope.to).is_some()
-        };
-        let index_of = |&message| self.spots.iter().position(|spot| spot.label.message == message);
-        let mut indices: Vec<_> =
-            view.messages.iter().filter(has_boxes).map(index_of).collect::<Option<_>>()?;
-        if !indices.iter().map(|&index| self.spots[index].column.area).all_unique() {
-            return None;
-        }
-        indices.retain(|&index| self.spots[index].label.wire.is_none());
-
-        let mut wires: Vec<(usize, Wire)> = Vec::new();
-        let envelope_at = |index: usize| self.spots[index].label.message.envelope;
-        for index in indices {
-            let wire = self.wire_if_it_fits(&self.spots[index], view.kind)?;
-            let is_tangled = wires.iter().any(|(other_index, other)| {
-                wire.meets(other) && !may_share_wire(envelope_at(index), envelope_at(*other_index))
-            });
-            if is_tangled {
-                return None;
-            }
-            wires.push((index, wire));
-        }
-        Some(wires)
-    }
-
-    /// Returns the wire of `spot`, or `None` if it doesn't fit.
-    fn wire_if_it_fits(&self, spot: &LabelSpot<'_>, kind: WireKind) -> Option<Wire> {
-        let message = spot.label.message;
-        let route = Route::new(self.layout, spot.label, kind)?;
-        let arrowhead = *route.positions.last()?;
-        // A label that covers the corner of its own wire would cut the line off from its arrowhead.
-        let hides_corner = kind == WireKind::Delivered
-            && route.corner().is_some_and(|corner| widen(spot.area).contains(corner));
-        if !route.has_room_for_wire || hides_corner || self.touches_another_message(spot, arrowhead)
-        {
-            return None;
-        }
-        let style = if self.layout.picture.is_sender_down(message) {
-            DIM
-        } else {
-            message_style(message.envelope, message.rejected_ballot)
-        };
-        let wire = Wire { route, kind, style };
-        let obstacles = self.obstacles(spot, kind);
-        let is_blocked =
-            wire.areas().any(|area| obstacles.iter().any(|obstacle| area.intersects(*obstacle)));
-        (!is_blocked).then_some(wire)
-    }
-
-    /// Returns the areas that the wire of `spot` must avoid.
-    fn obstacles(&self, spot: &LabelSpot<'_>, kind: WireKind) -> Vec<Rect> {
-        let lane = spot.column.lane;
-        // Only a thin, unobtrusive wire may be added to a lane that already has a wire.
-        if kind != WireKind::Unobtrusive && self.wire_areas().any(|area| area.intersects(lane)) {
-            return vec![lane];
-        }
-        // Wires keep a cell apart, or two arrowheads would merge into `▲▲`.
-        let mut obstacles = chain(self.wire_areas().map(widen), self.dot_areas()).collect_vec();
-        // In the lane's first or last row, a label would hide its wire's branches or arrowhead.
-        let is_in_inner_row = spot.area.y != lane.y && spot.area.y != lane.bottom() - 1;
-        let may_pass_under_own_label = kind == WireKind::Delivered || is_in_inner_row;
-        if !may_pass_under_own_label {
-            obstacles.push(spot.area);
-        }
-        let sender = spot.label.message.envelope.from;
-        for other in self.other_spots(spot) {
-            let Envelope { from, to, .. } = *other.label.message.envelope;
-            // Right beside a branch of L0's broadcast, a message of L1 would seem to come from L0.
-            let needs_gap = kind == WireKind::Broadcast && from != sender && to != sender;
-            obstacles.push(if needs_gap { widen(other.area) } else { other.area });
-        }
-        obstacles
-    }
-}
-
-/// Drawing.
+/// Routing, wording and drawing.
 impl<'a> MessageLayer<'a> {
     pub(super) fn draw(self, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        Wire::draw_all(&self.wires, buf);
+        let labels = self.spots.iter().map(|spot| self.place_label(spot)).collect_vec();
+        let wires = self.route_wires_around(&labels);
+        draw_wires(&wires, buf);
         for (dots, area) in &self.dots {
             dots.draw(*area, buf, clicks);
         }
+
         let mut moving_labels = Vec::new();
-        for spot in &self.spots {
+        for (spot, label) in self.spots.iter().zip(labels) {
+            let label = self.adapt_to_wires(spot, label, &wires);
             if let Some(message) = self.moving_message(spot.label.message)
-                && let Some(label) = self.place_moving_label(spot, &message)
+                && let Some(moving) = self.place_moving_label(spot, &label, &message, &wires)
             {
-                moving_labels.push(label);
+                moving_labels.push(moving);
                 let is_whole_label_moving = message == *spot.label.message;
                 if is_whole_label_moving {
                     continue;
                 }
             }
-            self.place_label(spot).draw(buf, clicks);
+            label.draw(buf, clicks);
         }
         // Moving labels come last, so that they pass over the others.
         for label in moving_labels {
@@ -292,37 +227,51 @@ impl<'a> MessageLayer<'a> {
         }
     }
 
-    /// Fits the text of a label that is at rest into its `spot`.
+    /// Routes the wires, given the label that has been placed in each spot.
+    fn route_wires_around(&self, labels: &[PlacedLabel]) -> Vec<Wire<'a>> {
+        let occupied = self.spots.iter().zip(labels).map(|(spot, label)| {
+            // A delivered label is worded again later, in the room that the wires leave.
+            if spot.label.message.is_just_delivered() { *spot } else { spot.with_area(label.area) }
+        });
+        let occupied = occupied.filter(|spot| !spot.area.is_empty()).collect_vec();
+        route_wires(self.layout, &occupied, self.dot_areas())
+    }
+
+    /// Fits a label into its `spot`. If it ends in a tag such as "next", it may spill to the right.
     fn place_label(&self, spot: &LabelSpot<'a>) -> PlacedLabel {
-        let label = spot.label;
-        let centered_wire =
-            label.wire.filter(|&kind| spot.column.centers_wire(kind, label.message.envelope));
-        // While the user picks the steps, a label stays put when its wire comes or goes.
-        if let Some(kind) = centered_wire
-            && !self.layout.picture.is_interactive
-        {
-            let mut placed = label.place(spot.area);
-            let center = spot.column.wire_x(kind, label.message.envelope);
-            placed.area.x = center.saturating_sub(placed.area.width / 2);
-            placed.area = placed.area.clamp(spot.area);
-            return placed;
+        if spot.label.tag().is_empty() {
+            return spot.label.place(spot.area);
+        }
+        spot.label.place(spot.area.union(self.room_to_the_right(spot)))
+    }
+
+    /// Returns the final wording of the label that has been `placed` in `spot`.
+    fn adapt_to_wires(
+        &self,
+        spot: &LabelSpot<'a>,
+        placed: PlacedLabel,
+        wires: &[Wire<'_>],
+    ) -> PlacedLabel {
+        let wire = wire_of(spot, wires);
+        let on_wire = MessageLabel { relies_on_wire: wire.is_some(), ..spot.label };
+        if spot.label.message.is_just_delivered() {
+            let segments = wires.iter().flat_map(|wire| wire.route.segments());
+            let ahead = segments.filter(|segment| segment.x > spot.area.x);
+            return on_wire.place(spot.area.union(cut_before(self.room_to_the_right(spot), ahead)));
         }
 
-        // A label may spill into empty columns, up to the next wire, if it ends in a tag such as
-        // "next" or its message was just delivered.
-        let may_spill = !label.tag().is_empty() || label.message.is_just_delivered();
-        if !may_spill || centered_wire.is_some() {
-            return label.place(spot.area);
+        // A user who picks messages looks for them by name, so their labels never change.
+        let Some(wire) = wire.filter(|_| !self.layout.picture.is_interactive) else {
+            return placed;
+        };
+        let has_tick = !wire.route.tick_cells().is_empty();
+        if self.shares_column(spot) || has_tick || placed.area.contains(wire.arrowhead()) {
+            return placed;
         }
-        let mut room = spot.area.union(self.room_to_the_right(spot));
-        let is_in_room =
-            |wire: &Rect| wire.y == room.y && room.x < wire.x && wire.x <= room.right();
-        let corners = self.wires.iter().filter_map(|wire| wire.route.corner());
-        let corners = corners.map(|Position { x, y }| Rect::new(x, y, 1, 1));
-        if let Some(wire) = chain(self.wire_areas(), corners).find(is_in_room) {
-            room.width = wire.x - room.x - 1;
-        }
-        label.place(room)
+        let mut label = on_wire.place(placed.area);
+        label.area.x = wire.route.foot.x.saturating_sub(label.area.width / 2);
+        label.area = label.area.clamp(placed.area);
+        label
     }
 
     /// Returns the message that is being animated to or from the label of `label_owner`, if any.
@@ -347,27 +296,33 @@ impl<'a> MessageLayer<'a> {
     fn place_moving_label(
         &self,
         spot: &LabelSpot<'a>,
+        resting: &PlacedLabel,
         message: &MessageView<'_>,
+        wires: &[Wire<'_>],
     ) -> Option<PlacedLabel> {
         let mut label = if message == spot.label.message {
-            self.place_label(spot)
+            resting.clone()
         } else {
             MessageLabel { message, ..spot.label }.place(spot.area)
         };
         let resting_area = label.area;
 
-        let kind = spot.label.wire.unwrap_or(WireKind::InFlight);
-        let route =
-            Route::new(self.layout, MessageLabel { message, ..spot.label }, kind)?.positions;
-        let resting_point =
-            Position::new(spot.column.wire_x(kind, message.envelope), resting_area.y);
-        let resting_index = route.iter().position(|position| *position == resting_point)?;
+        let route = match wire_of(spot, wires) {
+            Some(wire) => wire.route,
+            None => self.direct_route(spot)?,
+        };
+        let mut path = route.cells();
+        if spot.is_at_sender() {
+            path.reverse();
+        }
+        let resting_point = Position::new(route.foot.x, resting_area.y);
+        let resting_index = path.iter().position(|position| *position == resting_point)?;
         let position = match self.layout.picture.motion? {
             Motion::LeavingSender { progress } => {
-                position_along(&route[..=resting_index], progress)?
+                position_along(&path[..=resting_index], progress)?
             }
             Motion::ArrivingAtReceiver { progress, .. } => {
-                position_along(&route[resting_index..], progress)?
+                position_along(&path[resting_index..], progress)?
             }
         };
 
@@ -384,4 +339,28 @@ impl<'a> MessageLayer<'a> {
         }
         Some(label)
     }
+
+    /// Returns the route along which a label moves if it has no wire.
+    fn direct_route(&self, spot: &LabelSpot<'_>) -> Option<Route> {
+        let (rows, foot_x) = (spot.column.rows(), middle(spot.column.area));
+        let boxes = spot.column.own_box_and_hub(self.layout, spot.label.message.envelope);
+        let port_x = boxes.map_or(foot_x, |[_, hub]| middle(hub));
+        let port = Position::new(port_x, rows.last()?.y);
+        Some(Route::direct(port, Position::new(foot_x, rows.first()?.y)))
+    }
+}
+
+fn wire_of<'w>(spot: &LabelSpot<'_>, wires: &'w [Wire<'w>]) -> Option<&'w Wire<'w>> {
+    wires.iter().find(|wire| wire.label.message == spot.label.message)
+}
+
+/// Returns the cell that an animation along `positions` has reached at `progress`, from 0.0 to 1.0.
+fn position_along(positions: &[Position], progress: f32) -> Option<Position> {
+    let mut position_per_tick = Vec::new();
+    for row in positions.chunk_by(|first, second| first.y == second.y) {
+        position_per_tick.extend(std::iter::repeat_n(row[0], COLUMN_MOVES_PER_ROW_MOVE - 1));
+        position_per_tick.extend(row);
+    }
+    let index = (position_per_tick.len() as f32 * progress) as usize;
+    position_per_tick.get(index).or(position_per_tick.last()).copied()
 }

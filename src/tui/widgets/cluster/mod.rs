@@ -3,9 +3,9 @@
 //! ```text
 //! ╭ Leader L0 ─────────────╮╭ Leader L1 ─────────────╮
 //! ╰────────────────────────╯╰────────────────────────╯
-//!  ▲                                                      ┐
-//!  ┃1 A0→L0 p2b(0.0, 1)       5▾ L0 p2a(⟨0.0, 1, A⟩)      │ a lane
-//!  ┃                          +●●                         ┘
+//!              ▲                                          ┐
+//!    1▲ A0→L0 p2b(0.0, 1)      5▾ L0 p2a(⟨0.0, 1, A⟩)     │ a lane
+//!              ┃              +●●                         ┘
 //! ╭ Acceptor A0 ───────────╮╭ Acceptor A1 ───────────╮
 //! ╰────────────────────────╯╰────────────────────────╯
 //! └─────── a column ───────┘
@@ -14,13 +14,14 @@
 //! A *lane* is the gap above a row of boxes, where the messages wait. It has one *column* per box.
 //! Each label (the text of a message) gets a *spot* in a column: the area that it may use. A *wall*
 //! is the `║` between two sides of a partition. A *dot*, `●`, stands for a message without a label,
-//! and a *wire*, `┃`, leads to a message's receiver.
+//! and a *wire*, `┃`, leads from a message's sender to its receiver.
 //!
 //! Drawing takes three steps:
 //!
 //! 1. `layout` places the boxes and the lanes, in such a way that no message moves a box.
 //! 2. `node` draws each box.
-//! 3. `message_layer` places and draws the messages.
+//! 3. `message_layer` places and draws the messages. `wires` connects them to the boxes, along the
+//!    paths that `router` finds.
 //!
 //! If the boxes don't fit, `table` draws one line per process instead.
 
@@ -33,7 +34,7 @@ mod layout;
 mod measure;
 mod message_layer;
 mod node;
-mod route;
+mod router;
 mod stack;
 mod table;
 mod wires;

@@ -21,6 +21,7 @@ use super::dots::{DotFormat, DotRow, Dots};
 use super::labels::{Direction, MessageLabel};
 use super::lane_column::LaneColumn;
 use super::layout::ClusterLayout;
+use super::router::middle;
 use crate::tui::scene::picture::{MessageView, Prominence};
 
 const MIN_WIDTH_FOR_DOTS_BESIDE_LABEL: u16 = 19;
@@ -62,11 +63,20 @@ impl<'a> LabelSpot<'a> {
                 anchor: column.process,
                 direction: column.direction_of(message.envelope),
                 picture: layout.picture,
-                wire: None,
+                relies_on_wire: false,
             };
             let area = column.label_area();
             Some(Self { label, column, area, age_rank })
         })
+    }
+
+    pub(super) const fn with_area(self, area: Rect) -> Self {
+        Self { area, ..self }
+    }
+
+    /// Returns `true` if the column belongs to the sender, as for an acceptor's reply.
+    pub(super) fn is_at_sender(&self) -> bool {
+        self.column.process == self.label.message.envelope.from
     }
 
     /// Puts `dots` at the end of the spot, in the room that the label can spare.
@@ -154,7 +164,23 @@ impl<'a> Stack<'a> {
             let nearest_row = column.rows().into_iter().find(|row| free_rows.contains(row));
             stack.add_dots(dots, nearest_row);
         }
+        stack.center_labels(middle(column.area));
         stack
+    }
+
+    /// Centers the labels on `center` as a block, so that their digits line up. Tags don't count, or
+    /// a label would shift when it becomes the next one.
+    fn center_labels(&mut self, center: u16) {
+        let centered_x = |spot: &LabelSpot<'_>| {
+            let width = spot.label.width_without_tag(spot.area.width);
+            center.saturating_sub(width / 2).min(spot.area.right() - width)
+        };
+        let block_x = self.spots.iter().map(centered_x).min().unwrap_or_default();
+        for spot in &mut self.spots {
+            let indent = block_x.saturating_sub(spot.area.x);
+            spot.area.x += indent;
+            spot.area.width -= indent;
+        }
     }
 
     /// Puts `dots` in `free_row`, or else beside the label that can spare the most room.

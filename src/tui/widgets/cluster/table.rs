@@ -385,7 +385,7 @@ impl<'a> CellMessages<'a> {
                 Direction::Right
             },
             picture,
-            wire: None,
+            relies_on_wire: false,
         };
         // List a delivered message only if it is highlighted or takes no room from a field.
         let is_listed = |label: &MessageLabel<'_>| {

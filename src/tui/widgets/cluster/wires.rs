@@ -1,81 +1,227 @@
-//! Draws *wires*: the lines from the sender of a message to its receivers. Each ends in an
-//! arrowhead that touches the receiver's box.
+//! Chooses and draws *wires*: the lines that lead from the sender of a message, through its label,
+//! to an arrowhead at its receiver.
 //!
 //! ```text
-//! ▲━━━━━━━┓      ┏╍╍╍╍╍╍╍▲      ╭───────┼───────╮
-//!         ┃      ╏              ▼       ▼       ▼
-//! in flight      delivered      a broadcast
+//!              ╰───────── Leader L0 ─────────╯
+//!                ▲                 │
+//!        ┏━━━━━━━┛        ╭────────┴───────╮
+//!   p1b(0.0, [])       p1a(0.0)         p1a(0.0)
+//!        ┃                ▼                ▼
+//! ╭ Acceptor A0 ─╮ ╭ Acceptor A1 ─╮ ╭ Acceptor A2 ─╮
 //! ```
+//!
+//! A message waits next to the box at one of its ends. The box at its other end is its *hub*. Wires
+//! with the same hub and direction form a *tree*, for which the [`Router`] finds a place in the
+//! *lane* between the boxes. The sketch has two trees.
 
 use std::collections::BTreeMap;
 
+use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::widgets::Borders;
 
-use super::labels::Direction;
-use super::route::Route;
-use crate::tui::scene::picture::WireKind;
-use crate::tui::widgets::text::junction_symbol;
+use super::labels::{Direction, MessageLabel};
+use super::layout::ClusterLayout;
+use super::router::{Edge, LabelPlace, Route, Router, Tree};
+use super::stack::LabelSpot;
+use crate::tui::scene::picture::Stroke;
+use crate::tui::widgets::text::{junction_symbol, message_style};
+use crate::tui::widgets::theme::{DIM, command_colors};
 
-pub(super) struct Wire {
+/// In a lower lane, a wire beside two labels is too short to show which of them it belongs to.
+const MIN_ROWS_TO_DETOUR: u16 = 3;
+/// Two trees that share a column need a row for each bus, one for each label, and one for the
+/// arrowheads.
+const MIN_ROWS_TO_SHARE_COLUMNS: u16 = 5;
+
+/// The wire of one message.
+pub(super) struct Wire<'a> {
+    pub(super) label: MessageLabel<'a>,
     pub(super) route: Route,
-    pub(super) kind: WireKind,
-    pub(super) style: Style,
+    stroke: Stroke,
+    tree: TreeId,
 }
 
-impl Wire {
-    /// Returns the part of each row that the wire covers.
-    pub(super) fn areas(&self) -> impl Iterator<Item = Rect> {
-        let rows = self.route.positions.chunk_by(|first, second| first.y == second.y);
-        rows.map(|row| {
-            let x = row[0].x.min(row[row.len() - 1].x);
-            Rect::new(x, row[0].y, row.len() as u16, 1)
-        })
-    }
+/// A wire that has no route yet.
+#[derive(Clone, Copy)]
+struct WantedWire<'a> {
+    spot: LabelSpot<'a>,
+    /// The box next to which the message waits.
+    leaf: Rect,
+    stroke: Stroke,
+    tree: TreeId,
+}
 
-    pub(super) fn meets(&self, other: &Self) -> bool {
-        self.areas().any(|area| other.areas().any(|other_area| area.intersects(other_area)))
-    }
+/// What the wires of one tree have in common.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct TreeId {
+    hub: Rect,
+    leads_to_hub: bool,
+    is_rejection: bool,
+    /// A message that has reached the hub has its label there, so no other can share its line.
+    has_reached_hub: bool,
+}
 
-    /// Draws `wires`, with junctions where they meet.
-    pub(super) fn draw_all(wires: &[Self], buf: &mut Buffer) {
-        let mut junctions: BTreeMap<Position, Borders> = BTreeMap::new();
-        for Self { route, kind, style } in wires {
-            let mut entry_side =
-                if route.direction == Direction::Down { Borders::TOP } else { Borders::BOTTOM };
-            for (&cell, &next) in route.positions.iter().zip(&route.positions[1..]) {
-                let sides = junctions.entry(cell).or_default();
-                *sides |= entry_side | side_toward(cell, next);
-                buf[cell].set_symbol(symbol(*kind, *sides)).set_style(*style);
-                entry_side = side_toward(next, cell);
+/// Returns the wires that fit, given the `labels` and the areas of the `dots`. They come tree by
+/// tree, and within a tree in order of importance.
+pub(super) fn route_wires<'a>(
+    layout: &ClusterLayout<'_>,
+    labels: &[LabelSpot<'a>],
+    dots: impl Iterator<Item = Rect>,
+) -> Vec<Wire<'a>> {
+    let obstacles = chain(labels.iter().map(|spot| spot.area), dots).collect_vec();
+    let mut wanted = labels.iter().filter_map(|spot| WantedWire::new(layout, *spot)).collect_vec();
+    wanted.sort_by_key(|wire| {
+        let is_subject = wire.spot.label.message.is_subject_of_picture;
+        (wire.spot.column.lane.as_position(), !is_subject, wire.stroke)
+    });
+    let lanes = wanted.chunk_by(|first, second| first.spot.column.lane == second.spot.column.lane);
+    lanes.flat_map(|wanted| route_lane(wanted[0].spot.column.lane, wanted, &obstacles)).collect()
+}
+
+/// Routes the `wanted` wires of one lane, which are in order of importance.
+fn route_lane<'a>(lane: Rect, wanted: &[WantedWire<'a>], obstacles: &[Rect]) -> Vec<Wire<'a>> {
+    // A thin wire may run beside other labels only if they all have wires. Otherwise it would seem
+    // to be theirs too.
+    if lane.height >= MIN_ROWS_TO_SHARE_COLUMNS {
+        let wires = route_trees(Router::new(lane, obstacles), wanted, |_| true);
+        if wires.len() == wanted.len() {
+            return wires;
+        }
+    }
+    route_trees(Router::new(lane, obstacles), wanted, |stroke| {
+        stroke != Stroke::Thin && lane.height >= MIN_ROWS_TO_DETOUR
+    })
+}
+
+/// Routes one tree after another. A tree that doesn't fit gives up its thin wires, and then its
+/// heavy ones.
+fn route_trees<'a>(
+    mut router: Router<'_>,
+    wanted: &[WantedWire<'a>],
+    may_detour: impl Fn(Stroke) -> bool,
+) -> Vec<Wire<'a>> {
+    let mut wires = Vec::new();
+    for id in wanted.iter().map(|wire| wire.tree).unique() {
+        let shares_hub = wanted.iter().any(|wire| wire.tree.hub == id.hub && wire.tree != id);
+        let mut members = wanted.iter().filter(|wire| wire.tree == id).collect_vec();
+        while let Some(least_important) = members.iter().map(|wire| wire.stroke).max() {
+            let edges = members.iter().map(|wire| wire.edge(may_detour(wire.stroke))).collect();
+            if let Some(routes) = router.add(&Tree { hub: id.hub, edges, shares_hub }) {
+                wires.extend(members.iter().zip(routes).map(|(wire, route)| wire.along(route)));
+                break;
             }
-            buf[route.positions[route.positions.len() - 1]]
-                .set_char(route.direction.large_arrowhead())
-                .set_style(*style);
+            members.retain(|wire| wire.stroke != least_important);
+        }
+    }
+    wires
+}
+
+impl<'a> WantedWire<'a> {
+    /// Returns `None` if the message in `spot` gets no wire, or its hub isn't right across the lane.
+    fn new(layout: &ClusterLayout<'_>, spot: LabelSpot<'a>) -> Option<Self> {
+        let message = spot.label.message;
+        let stroke = layout.picture.stroke(message)?;
+        let [leaf, hub] = spot.column.own_box_and_hub(layout, message.envelope)?;
+        let leads_to_hub = spot.is_at_sender();
+        let tree = TreeId {
+            hub,
+            leads_to_hub,
+            is_rejection: message.is_rejection(),
+            has_reached_hub: leads_to_hub && message.is_just_delivered(),
+        };
+        Some(Self { spot, leaf, stroke, tree })
+    }
+
+    const fn edge(&self, may_detour: bool) -> Edge {
+        let label_place = match self.stroke {
+            // The label of a delivered message starts with the wire's arrowhead.
+            Stroke::Dashed if self.tree.leads_to_hub => LabelPlace::Port,
+            Stroke::Dashed => LabelPlace::Foot,
+            Stroke::Heavy | Stroke::Thin => LabelPlace::Branch,
+        };
+        Edge { leaf: self.leaf, label: self.spot.area, label_place, may_detour }
+    }
+
+    const fn along(&self, route: Route) -> Wire<'a> {
+        Wire { label: self.spot.label, route, stroke: self.stroke, tree: self.tree }
+    }
+}
+
+impl Wire<'_> {
+    /// Returns the cell next to the receiver.
+    pub(super) const fn arrowhead(&self) -> Position {
+        if self.tree.leads_to_hub { self.route.port } else { self.route.foot }
+    }
+
+    /// Returns each cell of the wire with a side through which the line leaves it.
+    fn cells_and_sides(&self) -> Vec<(Position, Borders)> {
+        let start = if self.tree.leads_to_hub { self.route.foot } else { self.route.port };
+        let goes_down = self.label.direction == Direction::Down;
+        let mut sides = vec![(start, if goes_down { Borders::TOP } else { Borders::BOTTOM })];
+        for line in [self.route.cells(), self.route.tick_cells()] {
+            for (cell, next) in line.into_iter().tuple_windows() {
+                sides.extend([(cell, side_toward(cell, next)), (next, side_toward(next, cell))]);
+            }
+        }
+        sides
+    }
+
+    fn style(&self) -> Style {
+        let MessageLabel { message, picture, .. } = self.label;
+        if picture.is_sender_down(message) {
+            return DIM;
+        }
+        let contents = &message.envelope.message;
+        match (contents.ballot(), contents.command()) {
+            (None, Some(command)) => command_colors(command).as_text().not_bold(),
+            _ => message_style(message.envelope, message.rejected_ballot),
         }
     }
 }
 
-/// Returns the symbol of a cell in which lines from `sides` meet. Heavy wires never branch, so they
-/// need only straight pieces and corners.
-fn symbol(kind: WireKind, sides: Borders) -> &'static str {
-    let [horizontal, vertical] = match kind {
-        WireKind::Broadcast | WireKind::CenteredBroadcast | WireKind::Unobtrusive => {
-            return junction_symbol(sides);
+/// Draws `wires`, which must be in the order in which [`route_wires`] returns them.
+pub(super) fn draw_wires(wires: &[Wire<'_>], buf: &mut Buffer) {
+    let mut cells = Vec::new();
+    for tree in wires.chunk_by(|first, second| first.tree == second.tree) {
+        // The wires of a tree join. Where they overlap, the most important one is drawn.
+        let mut joined: BTreeMap<Position, (Borders, &Wire<'_>)> = BTreeMap::new();
+        for wire in tree {
+            for (cell, side) in wire.cells_and_sides() {
+                joined.entry(cell).or_insert((side, wire)).0 |= side;
+            }
         }
-        WireKind::InFlight => ["━", "┃"],
-        WireKind::Delivered => ["╍", "╏"],
-    };
-    match [Borders::LEFT, Borders::RIGHT, Borders::TOP].map(|side| sides.contains(side)) {
-        [true, true, _] => horizontal,
-        [false, false, _] => vertical,
-        [true, false, true] => "┛",
-        [true, false, false] => "┓",
-        [false, true, true] => "┗",
-        [false, true, false] => "┏",
+        cells.extend(joined);
     }
+    // Where two trees cross, the vertical line is on top, because it leaves the smaller gap.
+    cells.sort_by_key(|(_, (sides, _))| sides.contains(Borders::TOP));
+    for (cell, (sides, wire)) in cells {
+        buf[cell].reset();
+        buf[cell].set_style(wire.style());
+        if cell == wire.arrowhead() {
+            buf[cell].set_char(wire.label.direction.large_arrowhead());
+        } else {
+            buf[cell].set_symbol(symbol(wire.stroke, sides));
+        }
+    }
+}
+
+/// Returns the symbol of a cell in which lines from `sides` meet.
+fn symbol(stroke: Stroke, sides: Borders) -> &'static str {
+    match (stroke, junction_symbol(sides)) {
+        (Stroke::Thin, thin) => thin,
+        (Stroke::Dashed, "─") => "╍",
+        (Stroke::Dashed, "│") => "╏",
+        (Stroke::Dashed | Stroke::Heavy, thin) => heavy_symbol(thin),
+    }
+}
+
+fn heavy_symbol(thin: &'static str) -> &'static str {
+    const THIN: [&str; 11] = ["─", "│", "╭", "╮", "╰", "╯", "├", "┤", "┬", "┴", "┼"];
+    const HEAVY: [&str; 11] = ["━", "┃", "┏", "┓", "┗", "┛", "┣", "┫", "┳", "┻", "╋"];
+    THIN.iter().position(|symbol| *symbol == thin).map_or(thin, |index| HEAVY[index])
 }
 
 /// Returns the side of `cell` that touches `neighbor`.

@@ -1,0 +1,245 @@
+//! *Wires*: the lines from the sender of a message to its receiver. These tests follow the lines
+//! on the screen as a reader would, and know nothing of how they were routed.
+
+use std::collections::BTreeSet;
+
+use itertools::{Itertools, iproduct};
+use paxoscope::engine::protocol::{Cluster, ProcessId};
+use paxoscope::engine::sim::Envelope;
+use paxoscope::tui::app::Session;
+use ratatui::layout::{Position, Rect};
+use ratatui::style::Color;
+
+use crate::common::screen::{Tui, lesson};
+use crate::tui::fixtures::{
+    DrawnScreen, cluster, continue_at_random, for_each_sampled_lesson_frame, sandbox, slide,
+};
+use crate::{full_case_count, reduced_in_debug_build, sample_in_debug_build, seeds};
+
+/// A move to a neighboring cell, as `(dx, dy)`.
+type Move = (i16, i16);
+const UP: Move = (0, -1);
+const DOWN: Move = (0, 1);
+/// Each move, with the symbols from which a line leads that way.
+const EXITS: [(Move, &str); 4] = [
+    (UP, "│╰╯├┤┴┼┃┗┛┣┫┻╋╏▲▼"),
+    (DOWN, "│╭╮├┤┬┼┃┏┓┣┫┳╋╏▲▼"),
+    ((-1, 0), "─╮╯┤┬┴┼━┓┛┫┳┻╋╍"),
+    ((1, 0), "─╭╰├┬┴┼━┏┗┣┳┻╋╍"),
+];
+
+/// Everything that some connected lines touch.
+#[derive(Default, Debug)]
+struct Tree {
+    cells: BTreeSet<Position>,
+    messages: BTreeSet<Envelope>,
+    /// Each box, with the move that enters it.
+    boxes: BTreeSet<(ProcessId, Move)>,
+    arrowheads: BTreeSet<Move>,
+}
+
+struct Tracer {
+    screen: DrawnScreen,
+    labels: Vec<(Envelope, Rect)>,
+    boxes: Vec<(ProcessId, Rect)>,
+}
+
+impl Tracer {
+    fn new(tui: &Tui) -> Self {
+        let (screen, picture) = (DrawnScreen::of(tui), tui.scene().picture);
+        let delivered = picture.messages.iter().find(|message| message.is_just_delivered());
+        let delivered = delivered.map(|message| message.envelope).zip(screen.delivered_label());
+        let labels = screen.labels().chain(delivered);
+        let labels = labels.map(|(envelope, area)| (envelope.clone(), area)).collect();
+        let clients = picture.clients.iter().map(|client| client.name.process);
+        let clients = clients.filter_map(|client| Some((client, client_box(&screen, client)?)));
+        let boxes = screen.nodes().chain(clients).collect();
+        Self { screen, labels, boxes }
+    }
+
+    fn trees(&self) -> Vec<Tree> {
+        let mut trees: Vec<Tree> = Vec::new();
+        // A horizontal line alone is the rule of a heading.
+        for start in self.screen.lane_cells(&[EXITS[0].1, EXITS[1].1].concat()) {
+            let is_traced = trees.iter().any(|tree| tree.cells.contains(&start));
+            if !is_traced && self.box_at(start).is_none() && self.label_at(start).is_none() {
+                let mut tree = Tree::default();
+                self.visit(start, &mut tree);
+                trees.push(tree);
+            }
+        }
+        trees
+    }
+
+    /// Adds `cell` to `tree`, with all that is connected to it.
+    fn visit(&self, cell: Position, tree: &mut Tree) {
+        if !tree.cells.insert(cell) {
+            return;
+        }
+        let arrowhead = self.arrowhead_at(cell);
+        tree.arrowheads.extend(arrowhead);
+        for (step, symbols) in EXITS {
+            let next = moved(cell, step);
+            // A line may reach an arrowhead from the side. A label beside it is read as its own.
+            let has_exit = match arrowhead {
+                None => symbols.contains(self.symbol(cell)),
+                Some(tip) if step == tip => true,
+                Some(_) if step.1 == 0 => {
+                    self.can_enter(next, step) || self.label_at(next).is_some()
+                }
+                Some(_) => {
+                    let is_own_label = self.label_at(next).is_some_and(|(envelope, _)| {
+                        self.box_at(moved(cell, (0, -step.1))) == Some(envelope.to)
+                    });
+                    let has_side =
+                        EXITS[2..].iter().any(|&(side, _)| self.can_enter(moved(cell, side), side));
+                    self.can_enter(next, step) || (is_own_label && !has_side)
+                }
+            };
+            if has_exit {
+                self.follow(next, step, tree);
+            }
+        }
+    }
+
+    /// Follows a line that enters `cell` by `step`.
+    fn follow(&self, cell: Position, step: Move, tree: &mut Tree) {
+        let is_vertical = step.0 == 0;
+        if let Some(process) = self.box_at(cell) {
+            tree.boxes.insert((process, step));
+        } else if let Some((envelope, area)) = self.label_at(cell) {
+            tree.messages.insert(envelope.clone());
+            let start = area.as_position();
+            if self.screen.delivered_label() == Some(*area) {
+                let tip = self.arrowhead_at(start).unwrap();
+                assert!(cell == start || !is_vertical, "a trail misses {start}:\n{}", self.screen);
+                self.follow(moved(start, tip), tip, tree);
+            } else if is_vertical {
+                self.follow(moved(cell, step), step, tree);
+            }
+        } else if self.can_enter(cell, step) || self.arrowhead_at(cell).is_some() {
+            self.visit(cell, tree);
+        } else {
+            let is_crossing = !is_vertical && "│┃╏".contains(self.symbol(cell));
+            // A highlighted label ends in a blank.
+            let is_padding = !is_vertical && self.screen.buf[cell].bg != Color::Reset;
+            assert!(is_crossing || is_padding, "a loose end at {cell}:\n{}", self.screen);
+            self.follow(moved(cell, step), step, tree);
+        }
+    }
+
+    fn can_enter(&self, cell: Position, (dx, dy): Move) -> bool {
+        EXITS
+            .iter()
+            .any(|(exit, symbols)| *exit == (-dx, -dy) && symbols.contains(self.symbol(cell)))
+    }
+
+    fn symbol(&self, cell: Position) -> &str {
+        self.screen.buf.cell(cell).map_or(" ", |cell| cell.symbol())
+    }
+
+    fn arrowhead_at(&self, cell: Position) -> Option<Move> {
+        match self.symbol(cell) {
+            "▲" => Some(UP),
+            "▼" => Some(DOWN),
+            _ => None,
+        }
+    }
+
+    fn label_at(&self, cell: Position) -> Option<&(Envelope, Rect)> {
+        self.labels.iter().find(|(_, area)| area.contains(cell))
+    }
+
+    fn box_at(&self, cell: Position) -> Option<ProcessId> {
+        self.boxes.iter().find(|(_, area)| area.contains(cell)).map(|(process, _)| *process)
+    }
+}
+
+const fn moved(cell: Position, (dx, dy): Move) -> Position {
+    Position::new(cell.x.wrapping_add_signed(dx), cell.y.wrapping_add_signed(dy))
+}
+
+/// Finds the box of `client` by its title, because a client can't be clicked.
+fn client_box(screen: &DrawnScreen, client: ProcessId) -> Option<Rect> {
+    let Position { x, y } = screen.lane_cells("╭").into_iter().find(|corner| {
+        screen.text_in(Rect::new(corner.x, corner.y, 11, 1)) == format!("╭ Client {client}")
+    })?;
+    let right = (x..screen.buf.area.right()).find(|x| screen.buf[(*x, y)].symbol() == "╮")?;
+    Some(Rect::new(x, y, right + 1 - x, 3))
+}
+
+/// Asserts that connected lines join exactly the senders and receivers of the labels on them, and
+/// that those messages go the same way and have an end in common. Returns the messages on wires.
+pub(super) fn assert_wires_are_true(tui: &Tui) -> Vec<Envelope> {
+    if !DrawnScreen::of(tui).nodes().any(|(_, area)| area.height > 1) {
+        return Vec::new();
+    }
+    let tracer = Tracer::new(tui);
+    let (screen, trees) = (&tracer.screen, tracer.trees());
+    for tree in &trees {
+        let joins_its_messages = |(forward, backward)| {
+            let ends =
+                tree.messages.iter().flat_map(|sent| [(sent.to, forward), (sent.from, backward)]);
+            tree.boxes == ends.collect() && !tree.arrowheads.contains(&backward)
+        };
+        assert!([(UP, DOWN), (DOWN, UP)].into_iter().any(joins_its_messages), "{tree:?}\n{screen}");
+        let has_hub = tree.messages.iter().map(|sent| sent.from).all_equal()
+            || tree.messages.iter().map(|sent| sent.to).all_equal();
+        assert!(has_hub, "{tree:?}\n{screen}");
+    }
+    trees.into_iter().flat_map(|tree| tree.messages).collect()
+}
+
+#[test]
+fn wires_are_true_on_every_lesson_frame() {
+    let mut wires = 0;
+    for_each_sampled_lesson_frame(|tui| wires += assert_wires_are_true(tui).len());
+    assert!(wires > reduced_in_debug_build(200), "{wires}");
+}
+
+#[test]
+fn wires_are_true_in_random_runs_of_other_clusters() {
+    let clusters = [Cluster::new_colocated(3, 2), cluster(5, 3, 2), cluster(3, 1, 3)];
+    let sizes = [(80, 24), (100, 30), (119, 55)];
+    let mut wires = 0;
+    for (seed, cluster, size) in
+        sample_in_debug_build(iproduct!(seeds(full_case_count(2)), clusters, sizes))
+    {
+        let mut tui = Tui::sandbox(cluster);
+        tui.size = size;
+        continue_at_random(tui, seed, |tui| wires += assert_wires_are_true(tui).len());
+    }
+    assert!(wires > reduced_in_debug_build(100), "{wires}");
+}
+
+#[test]
+fn every_message_has_a_wire_on_the_first_pages_that_a_student_sees() {
+    for (id, page, messages) in [("introduction", 1, 2), ("introduction", 2, 3), ("roles", 5, 3)] {
+        let mut session = Session::lesson(&lesson(id)).unwrap();
+        session.go_to_page(page);
+        assert_eq!(assert_wires_are_true(&Tui::of(session)).len(), messages, "{id}/{page}");
+    }
+}
+
+#[test]
+fn label_that_is_alone_on_its_wire_on_a_slide_is_centered_and_names_no_ends() {
+    let slides = [(25, 3), (27, 3), (32, 3), (35, 3)];
+    for ((width, height), (number, wires)) in iproduct!([(80, 24), (160, 45)], slides) {
+        let mut tui = slide(number, 1);
+        let screen = DrawnScreen::of(tui.resize(width, height));
+        assert_eq!(assert_wires_are_true(&tui).len(), wires, "{screen}");
+        for (envelope, label) in screen.labels() {
+            assert!(!screen.text_in(label).contains(['L', '▴', '▾', '▲', '▼']), "{screen}");
+            let acceptor = screen.node_area(envelope.from.max(envelope.to));
+            let offset = (label.x + label.width / 2).abs_diff(acceptor.x + acceptor.width / 2);
+            assert!(offset <= 1, "{screen}");
+        }
+    }
+}
+
+#[test]
+fn delivered_reply_says_so_and_leaves_the_requests_their_wires() {
+    let mut tui = sandbox();
+    tui.repeat("space", 3).shows("delivered");
+    assert_eq!(assert_wires_are_true(&tui).len(), 3);
+}
