@@ -38,6 +38,8 @@ fn assert_changes_outcome(id: &str, title: &str, option_change: &str, outcome: &
 fn command_reported_in_a_p1b_replaces_the_leaders_own_proposal() {
     for (id, title, outcome) in [
         ("introduction", "Attempt 3: fool a careful leader", "[(1, Bob)]"),
+        ("acceptors", "Your report", "[(1, B)]"),
+        ("proposals", "L1 hears of A", "[(1, B)]"),
         ("preemption", "The pmax rule", "[(1, A)]"),
         ("preemption", "One election, several slots", "[(1, A), (2, D), (3, E)]"),
         ("preemption", "The code for adopted", "[(1, A), (2, D), (3, E)]"),
@@ -68,9 +70,12 @@ fn pmax_applies_to_each_slot_separately() {
 
 #[test]
 fn promise_rules_out_lower_ballots() {
-    assert_changes_outcome("acceptors", "A late p1a", "bugs +adopt_lower", "0.0");
+    for title in ["A late p1a", "The code for a p1a"] {
+        assert_changes_outcome("acceptors", title, "bugs +adopt_lower", "0.0");
+    }
     for (id, title, outcome) in [
         ("acceptors", "A late p2a", "[(0.0, 1, B), (0.1, 1, A)]"),
+        ("acceptors", "If the p1a wins the race", "[(0.0, 1, B)]"),
         ("leader-election", "Quorum intersection", "A"),
         ("safety", "Step 2: the promise", "A"),
         ("dueling-leaders", "Progress depends on timing", "A"),
@@ -82,6 +87,18 @@ fn promise_rules_out_lower_ballots() {
         ),
     ] {
         assert_changes_outcome(id, title, "bugs +accept_lower", outcome);
+    }
+}
+
+#[test]
+fn race_to_one_acceptor_is_safe_only_with_both_the_promise_and_the_report() {
+    for (title, option, error) in [
+        ("Fool an A1 that breaks promises", "bugs -accept_lower", "is not met"),
+        ("Fool an A1 that hides votes", "bugs -hide_accepted", "is not met"),
+        ("If the p2a wins the race", "bugs +hide_accepted", "p1b(0.1, [])"),
+    ] {
+        let errors = errors_after_change("acceptors", title, option);
+        assert!(errors.contains(error), "{errors}");
     }
 }
 
@@ -150,11 +167,11 @@ fn page_ends_differently_without_its_rule() {
         ("log-gaps", "The window", "window 5", "[]"),
         ("log-gaps", "The replica's code", "bugs +no_repropose", "[(2, Ann)]"),
         ("log-gaps", "One command in two slots", "bugs +no_dedup", "[buyers = Ann,Ann,Bob,]"),
-        ("acceptors", "A2 is asked again", "bugs +keep_first_accepted", "[(0.0, 1, B)]"),
+        ("acceptors", "L0 tries again", "bugs +promise_forgets", "[]"),
+        ("acceptors", "The code for a p2a", "bugs +keep_first_accepted", "[(0.0, 1, B)]"),
         ("lost-message", "Ann asks again", "bugs +no_dedup", "[]"),
         ("lost-message", "Ann's ticket, at last", "duplicate_request propose", "[Ann]"),
         ("stable-storage", "A replica forgets its log", "bugs +overwrite_proposal", "[(1, Cleo)]"),
-        ("acceptors", "An early p2a", "p2a at_least", "[(0.0, 1, B), (0.1, 1, A)]"),
         ("review", "There and back", "bugs +old_quorum_size", "6"),
         ("review", "A replica catches up", "bugs +no_dedup", "[k = aba]"),
         ("pseudocode-tour", "Replica: a retry", "duplicate_request propose", "[(2, A), (3, A)]"),
