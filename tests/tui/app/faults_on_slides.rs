@@ -99,6 +99,17 @@ fn log_grid_fills_after_the_leader_crashes_and_no_box_moves() {
 }
 
 #[test]
+fn replica_of_slide_30_proposes_its_command_again_if_it_loses_the_slot_on_a_later_slide() {
+    for (page, build) in [(32, 2), (33, 1), (35, 1)] {
+        let mut tui = slide(page, build);
+        tui.press("p L 0");
+        for event in ["B is chosen for slot 1", "A is chosen for slot 2"] {
+            tui.press_until("space", MAX_STEPS, |tui| tui.text().contains(event));
+        }
+    }
+}
+
+#[test]
 fn log_grid_is_left_out_until_a_replica_takes_part() {
     let mut tui = slide(28, 1);
     tui.press("c L 0").shows("Leader L1").does_not_show("Log");
