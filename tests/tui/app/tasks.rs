@@ -356,3 +356,52 @@ fn count_of_deliveries_leaves_the_page_number_in_place() {
     let mut tui = race("limits: {deliver: 2},");
     tui.shows("2 deliveries left").shows("1 of 1").press("5").shows("1 delivery left");
 }
+
+/// Opens the page called `title` in the built-in lesson `id`.
+fn built_in_task(id: &str, title: &str) -> Tui {
+    let mut tui = Tui::lesson(&lesson(id));
+    let frames = tui.lesson_frames();
+    let index = frames.iter().position(|frame| frame.page_spec().title.as_str() == title);
+    tui.app.seek(index.expect("no page has this title"));
+    tui
+}
+
+#[test]
+fn wasted_crash_is_not_blamed_on_a_drop() {
+    let task = || built_in_task("log-gaps", "Leave slot 4 empty");
+    for process in ["C0", "C1", "C2", "C3", "C4", "R1", "A0"] {
+        task().apply(&format!("crash {process}")).shows("your only crash");
+    }
+    task().apply("drop R0>L0 propose(5, Dan)").shows("your only drop");
+}
+
+#[test]
+fn race_against_a_real_acceptor_ends_only_once_the_report_or_the_promise_has_had_its_effect() {
+    for moves in [
+        &["deliver L0>A1 p2a", "deliver L1>A1 p1a", "deliver A1>L1 p1b"][..],
+        &["deliver L1>A1 p1a", "deliver L0>A1 p2a"],
+        &["deliver L1>A1 p1a", "deliver A1>L1 p1b", "deliver L0>A1 p2a"],
+    ] {
+        let mut tui = built_in_task("acceptors", "Fool a real A1");
+        for action in moves {
+            tui.does_not_show("A1 has stopped you").apply(action);
+        }
+        tui.shows("A1 has stopped you");
+    }
+}
+
+/// A later page says that B is not chosen yet.
+#[test]
+fn votes_are_not_split_if_the_second_command_is_chosen() {
+    let mut tui = built_in_task("preemption", "Split the votes");
+    tui.apply("deliver L1>A1 p1a").apply("deliver A1>L1 p1b").apply("deliver L1>A1 p2a");
+    tui.shows("but only A2 should").apply("deliver L1>A2 p2a").does_not_show("SOLVED");
+}
+
+#[test]
+fn attack_for_which_one_crash_is_enough_may_use_two() {
+    let mut tui = built_in_task("stable-storage", "Get Ann chosen too");
+    tui.shows("One crash is enough");
+    tui.apply("crash A1").apply("restart A1").apply("crash A2").apply("restart A2");
+    tui.apply("deliver L0>A2 p1a").apply("deliver L0>A2 p2a").shows("SOLVED");
+}
