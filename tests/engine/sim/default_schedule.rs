@@ -122,6 +122,24 @@ fn leader_that_replies_to_pings_is_not_replaced() {
     complete_commands(&mut run, 1);
 }
 
+#[test]
+fn verdict_blames_the_blocked_leader_that_answers_the_pings() {
+    // In the first run, L2 ignores the pings of L1. In the second, L1 pings only L0.
+    for elections in [
+        "elect L0; elect L2; phase1 L2 A0 A1; deliver all; restart L2",
+        "elect L1; elect L0 1; phase1 L0 A0 A1; deliver all; elect L2 2; deliver all",
+    ] {
+        let mut run = new_run(3);
+        run.apply_line(&format!("{elections}; partition L0 L2 | A0 A1")).unwrap();
+        let progress = Progress::of(run.state(), None);
+        let blames_l0 = matches!(
+            progress.structural_blocker(),
+            Some(NewCommandBlocker::DefersToBlockedLeader(LeaderId(1), LeaderId(0), _))
+        );
+        assert!(blames_l0, "{elections}: {progress:?}");
+    }
+}
+
 /// Returns a run in which A2 has rejected L0's p2a because it missed the p1a, and A1 is down.
 fn after_missed_p1a(lower_p2b: &str) -> RunTree {
     let mut run = new_run(2);

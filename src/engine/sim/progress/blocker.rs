@@ -72,7 +72,11 @@ impl NewCommandBlocker {
         }
         let deferral_risk = iproduct!(&unblocked, &blocked)
             .filter(|(leader, (rival, _))| futures.world.can_exchange_messages(leader.id, rival.id))
-            .max_by_key(|(_, (rival, _))| rival.is_active_or_campaigning())
+            // A rival that has just restarted ignores pings, so it is not the one to blame while
+            // another answers them.
+            .max_by_key(|(leader, (rival, _))| {
+                (answers_pings_of(futures.world, rival, leader), rival.is_active_or_campaigning())
+            })
             .map(|(leader, (rival, why))| {
                 Self::DefersToBlockedLeader(leader.id, rival.id, why.clone().into())
             });
@@ -123,6 +127,12 @@ impl NewCommandBlocker {
             | Self::LivenessRuleDisabled => 5,
         }
     }
+}
+
+/// Returns `true` if `leader` pings `rival`, and `rival` replies to the pings that reach it.
+fn answers_pings_of(world: &World, rival: &Leader, leader: &Leader) -> bool {
+    let monitored = leader.monitored_ballots(world.context());
+    !rival.is_idle() && monitored.iter().any(|ballot| ballot.leader == rival.id)
 }
 
 fn is_liveness_rule_disabled(world: &World) -> bool {
