@@ -9,7 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use paxoscope::engine::narration::{ViewOptions, VoteGrid};
 use paxoscope::engine::protocol::{AcceptorId, Bug, Cluster, Message, PValue, ProcessId};
 use paxoscope::engine::sim::rng::Rng;
-use paxoscope::engine::sim::{Action, Envelope, OptionChange, SetChange, Setup, Step, World};
+use paxoscope::engine::sim::{
+    Action, Envelope, OptionChange, ProcessField, SetChange, Setup, Step, World,
+};
 use paxoscope::engine::timeline::RunTree;
 use paxoscope::tui::widgets;
 use ratatui::buffer::Cell;
@@ -36,6 +38,8 @@ fn assert_all_nodes_shown(tui: &Tui) {
             }
             ProcessId::Acceptor(id) => (Some(acceptor_ballot(world, id)), None),
         };
+        let is_lost = !world.is_up(process) && !ProcessField::BallotNum.is_on_disk(world, process);
+        let ballot = ballot.map(|ballot| if is_lost { "lost".to_owned() } else { ballot });
         let is_shown = is_node_shown(&screen, process, ballot.as_deref(), is_active);
         assert!(is_shown, "{process}: {ballot:?}, {is_active:?}\n{screen}");
     }
@@ -184,6 +188,10 @@ fn assert_list_shown(screen: &DrawnScreen, process: ProcessId, field: &str, entr
 fn assert_lists_shown(screen: &DrawnScreen, world: &World) {
     let name = |command| ViewOptions::default().command_name(command);
     for (node, id) in world.acceptors().iter().zip((0..).map(AcceptorId)) {
+        if !node.up && !ProcessField::Accepted.is_on_disk(world, id.into()) {
+            assert!(screen.box_contents(id.into()).contains("accepted:lost"), "{id}:\n{screen}");
+            continue;
+        }
         let entries = node
             .state
             .accepted
@@ -256,6 +264,16 @@ fn screen_matches_the_state_in_random_runs() {
                 votes.assert_matches(&grid);
             }
         }
+    }
+}
+
+#[test]
+fn screen_matches_the_state_after_a_crash_that_a_bug_makes_forgetful() {
+    for bug in ["amnesia", "forget_accepted", "forget_ballot", "reuse_ballot"] {
+        let mut tui = sandbox_after(&format!("option bugs +{bug}"));
+        tui.apply("propose L0 1 A; elect L0; deliver all; crash A2; crash L0");
+        assert_all_nodes_shown(&tui);
+        assert_lists_shown(&DrawnScreen::of(tui.resize(132, 38)), tui.world());
     }
 }
 
