@@ -17,6 +17,8 @@ use crate::scaled_case_count;
 
 use crate::tui::fixtures::{DrawnScreen, cluster, play_at_random, sandbox_after};
 
+const ROOMY_SCREEN: (u16, u16) = (120, 60);
+
 fn default_sandbox() -> Tui {
     Tui::of(Session::default_sandbox())
 }
@@ -77,6 +79,9 @@ fn extra_messages_in_shared_labels(screen: &DrawnScreen) -> usize {
 
 /// Returns how many messages are in labels, dots and counts. Asserts that together they are the
 /// messages in flight and those that the last step lost.
+///
+/// A lost message never becomes a dot, which would seem to be in flight. So it is left out if other
+/// labels fill its lane, and must then appear on a screen with more room.
 fn account_for_messages(tui: &Tui) -> [usize; 3] {
     let screen = DrawnScreen::of(tui);
     let parts = [
@@ -86,7 +91,14 @@ fn account_for_messages(tui: &Tui) -> [usize; 3] {
     ];
     let step = tui.run_tree().last_step().unwrap();
     let lost = step.lost_messages().count() + usize::from(matches!(step.action, Action::Drop(_)));
-    assert_eq!(parts.iter().sum::<usize>(), in_flight(tui).len() + lost, "{screen}");
+    let (drawn, expected) = (parts.iter().sum::<usize>(), in_flight(tui).len() + lost);
+    if drawn < expected && tui.size != ROOMY_SCREEN {
+        let drawn_as_lost = screen.lane_cells("⊘").len();
+        assert!(drawn >= in_flight(tui).len() + drawn_as_lost, "{screen}");
+        account_for_messages(Tui::run(tui.run_tree()).resize(ROOMY_SCREEN.0, ROOMY_SCREEN.1));
+        return parts;
+    }
+    assert_eq!(drawn, expected, "{screen}");
     parts
 }
 
