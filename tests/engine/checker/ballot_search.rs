@@ -100,6 +100,22 @@ fn ballot_that_the_question_does_not_name_may_be_needed() {
 }
 
 #[test]
+fn new_ballot_may_be_needed_just_above_one_of_which_only_a_vote_remains() {
+    // A0 has reported its vote for A in 2.1. L1 can still propose B if L0 is first elected by A2 and
+    // A3, in a ballot between 2.1 and 5.1, and one of them reports a vote for B.
+    let start = state_after(
+        "cluster: (acceptors: 4), options: (phase1_quorum: 2, phase2_quorum: 3)",
+        "propose L1 1 A; elect L1 2.1; phase1 L1 A0 A1; phase2 L1 A0; \
+         drop L1>A1; drop L1>A2 p1a; drop L1>A2; drop L1>A3 p1a; drop L1>A3; restart L1; \
+         elect L1 5.1; phase1 L1 A0; deliver L1>A1 p1a",
+    );
+    let question = "A0 5.1 B";
+    assert_reachable(&start, question, true);
+    let verdict = ReachabilityCheck::new(&start, &parse_goal(&start, question)).run_to_completion();
+    assert!(matches!(verdict, Verdict::Yes(_)), "{verdict:?}");
+}
+
+#[test]
 fn lost_messages_may_be_sent_again() {
     let elected = "propose L0 1 put k a; elect L0; drop L0>A2; phase1 L0 A0 A1; drop L0>A2";
     assert_reachable(&state_after("", elected), "A2 0.0 A", true);
@@ -187,17 +203,20 @@ fn random_case(seed: u64, acceptors: usize, rng: &mut Rng) -> Case {
     let bugs = rng.pick(Bug::ALL).filter(|_| seed % 4 == 3);
     let bug = bugs.filter(|&&bug| bug != Bug::HalfQuorum || acceptors == 2);
     let mut options = format!("bugs: [{}]", bug.map_or("", |bug| bug.name()));
-    for (variant, one_in) in [
+    // Of four acceptors, two phase 1 quorums can miss each other, and yet meet every phase 2 quorum.
+    let quorums: &[_] = match acceptors {
+        4 if seed.is_multiple_of(16) => &[("phase1_quorum: 2, phase2_quorum: 3", 1)],
+        _ => &[("phase1_quorum: 1", 10), ("phase2_quorum: 1", 10)],
+    };
+    let variants = [
         ("on_preempted: rescout", 4),
         ("p2a: at_least", 4),
         ("lower_p2b: exit", 4),
         ("start: run", 4),
         ("local: stepped", 4),
         ("state_reduction: true", 4),
-        ("phase1_quorum: 1", 10),
-        ("phase2_quorum: 1", 10),
-        ("garbage_collection: true", 20),
-    ] {
+    ];
+    for (variant, one_in) in [&variants, quorums, &[("garbage_collection: true", 20)]].concat() {
         if rng.next_below(one_in) == 0 {
             options += &format!(", {variant}");
         }
