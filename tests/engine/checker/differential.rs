@@ -11,7 +11,6 @@ use paxoscope::engine::checker::{BreadthFirstSearch, Query, SearchOutcome};
 use paxoscope::engine::sim::Action;
 use paxoscope::engine::syntax::{Scenario, format_action};
 
-use super::env_or;
 use super::random_case::{Case, random_case};
 use super::stateright_model::{allowed_actions, parse_allowance, parse_budget};
 use crate::common::playback::Playback;
@@ -153,9 +152,8 @@ fn checker_agrees_with_naive_search() {
     check_seeds(crate::first_seed() + 500, full_case_count(50));
 }
 
-/// Set `FIRST_SEED` and `CASES` in the environment to check other cases.
 #[test]
 #[ignore = "minutes with --release"]
 fn checker_agrees_with_naive_search_on_hundreds_of_cases() {
-    check_seeds(env_or("FIRST_SEED", 1000), env_or("CASES", 250));
+    check_seeds(crate::first_seed() + 1000, full_case_count(250));
 }

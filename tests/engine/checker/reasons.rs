@@ -21,7 +21,6 @@ use paxoscope::engine::sim::{Action, ActionKind, HighestPValues, State};
 use paxoscope::engine::syntax::parse_actions;
 
 use super::ballot_search::{begin_outage, end_outages, parse_goal, state_after, take_random_steps};
-use super::env_or;
 use crate::{full_case_count, scaled_case_count};
 
 const SLOT: Slot = Slot(1);
@@ -492,12 +491,10 @@ fn reasons_and_built_runs_agree_with_the_search() {
     compare_with_search(crate::seeds(scaled_case_count(80)), &(3..=3), 3_000);
 }
 
-/// Set `FIRST_SEED` and `CASES` in the environment to check other questions.
 #[test]
 #[ignore = "minutes with --release"]
 fn reasons_and_built_runs_agree_with_the_search_on_thousands_of_questions() {
-    let first = env_or("FIRST_SEED", 0);
-    compare_with_search(first..first + env_or("CASES", 3_000), &(3..=5), 100_000);
+    compare_with_search(crate::seeds(full_case_count(3_000)), &(3..=5), 100_000);
 }
 
 #[test]
