@@ -4,7 +4,7 @@
 use super::ViewOptions;
 use crate::engine::protocol::{
     AcceptorId, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch, LeaderId,
-    ProcessId, Slot,
+    PhaseRequest, ProcessId, Slot,
 };
 use crate::engine::sim::{Action, Envelope, Step};
 
@@ -21,7 +21,8 @@ pub enum Milestone {
     Elected(Ballot),
     /// The leader of this ballot learned of a higher one, and gave up its own.
     Preempted(Ballot),
-    /// An acceptor refused a p1a or p2a with this ballot, while the ballot's leader still used it.
+    /// An acceptor refused a p1a or p2a with this ballot, while the ballot's leader still used it
+    /// and was waiting for the reply.
     Rejection(AcceptorId, Ballot),
     /// A command was decided for a slot, and no replica knew that decision yet.
     Decision(Slot, CommandId),
@@ -99,7 +100,12 @@ impl Milestone {
         let leader = &step.before.world.leader(requested.leader)?.state;
         let is_still_in_ballot =
             leader.ballot_num == requested && leader.is_active_or_campaigning();
-        (is_still_in_ballot && sent.message.is_rejection())
+        // A late p2a may be rejected after its commander has exited. The leader ignores that reply.
+        let is_awaited = match sent.message.request_made_or_answered()? {
+            PhaseRequest::P1a(ballot) => leader.scouts.contains_key(&ballot),
+            PhaseRequest::P2a(pvalue) => leader.commanders.contains_key(&pvalue),
+        };
+        (is_still_in_ballot && is_awaited && sent.message.is_rejection())
             .then_some(Self::Rejection(acceptor, requested))
     }
 

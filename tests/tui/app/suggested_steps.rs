@@ -224,3 +224,18 @@ fn milestone_key_does_not_wait_for_the_log_of_a_replica_that_is_out_of_reach() {
         default_sandbox().press("> >").press(fault).press(">").shows("R0 learns the decision");
     }
 }
+
+#[test]
+fn rejection_is_a_milestone_only_while_its_scout_or_commander_is_running() {
+    for (progress, request, is_milestone) in [
+        ("phase1 L0 A0", "p1a", true),
+        ("phase1 L0 A0 A1", "p1a", false),
+        ("phase1 L0 A0 A1; phase2 L0 A0", "p2a", true),
+        ("phase1 L0 A0 A1; phase2 L0 A0 A1", "p2a", false),
+    ] {
+        let mut tui = default_sandbox();
+        tui.apply("propose L0 1 A; elect L0; elect L1; deliver L1>A2").apply(progress);
+        tui.apply(&format!("deliver L0>A2 {request}")).shows("A2 rejects");
+        assert_eq!(milestone(&tui).is_some(), is_milestone, "{progress}, {request}");
+    }
+}
