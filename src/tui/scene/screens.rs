@@ -103,10 +103,17 @@ impl<'a> Scene<'a> {
     fn interactive(input: &SceneInput<'a>) -> Self {
         let (run, disclosure) = (input.run, Disclosure::of(input));
         let history = RunHistory::new(input);
-        let progress = || Progress::of(run.state(), run.clock());
+        let progress = disclosure.shows_progress.then(|| Progress::of(run.state(), run.clock()));
+        let votes = vote_grid(input).and_then(|grid| match progress {
+            // Dueling leaders repeat the chosen slots too, but the header names the undecided one.
+            Some(Progress::Duel(_, slot)) => history.vote_grid(slot),
+            Some(Progress::CanDecide | Progress::AtRisk(_) | Progress::Stuck(_)) | None => {
+                Some(grid)
+            }
+        });
         Self {
-            votes: vote_grid(input),
-            progress: disclosure.shows_progress.then(progress),
+            votes,
+            progress,
             narration: interactive_status_lines(
                 input,
                 &history,

@@ -239,3 +239,13 @@ fn rejection_is_a_milestone_only_while_its_scout_or_commander_is_running() {
         assert_eq!(milestone(&tui).is_some(), is_milestone, "{progress}, {request}");
     }
 }
+
+#[test]
+fn vote_grid_stays_on_the_undecided_slot_of_a_duel() {
+    let mut tui = default_sandbox();
+    tui.press("> > > > > D");
+    tui.press_until(">", 20, |tui| tui.text().contains("undecided"));
+    for _ in 0..8 {
+        tui.press(">").shows("slot 3 undecided").shows("Slot 3:");
+    }
+}
