@@ -16,7 +16,9 @@ use ratatui::widgets::Paragraph;
 use crate::cli::file_io::CliError;
 use crate::cli::storage;
 use crate::cli::terminal;
+use crate::engine::narration::describe_upcoming_action;
 use crate::engine::syntax::{escape_unprintable, strip_markdown};
+use crate::lesson::{FrameKind, LessonFrame};
 use crate::tui::app::{App, Guide, Key, Session};
 use crate::tui::widgets::wrap_with_hanging_indent;
 
@@ -103,7 +105,7 @@ fn notes_file() -> Option<PathBuf> {
 }
 
 /// Returns the page's title, the text on screen, the notes, the correct answer or the hints and
-/// the author's solution, and the next page's title.
+/// the author's solution, and what the next click shows.
 fn notes_text(guide: &Guide) -> String {
     let frame = guide.frame();
     let (page, pages) = (frame.page_spec(), &frame.lesson.pages);
@@ -124,10 +126,29 @@ fn notes_text(guide: &Guide) -> String {
         let steps = task.describe_steps(&solved.run, &solved.view);
         parts.push(format!("Solution, from the start: {}", steps.join(" ")));
     }
-    let next = frame.lesson.page_after(frame.page);
-    let next = next.map_or("the end", |number| &pages[number - 1].title);
-    parts.push(format!("Next: {next}"));
+    let next = guide.next_frame().map(|next| describe_next_frame(frame, next));
+    parts.push(format!("Next: {}", next.as_deref().unwrap_or("the end")));
     parts.join("\n\n")
+}
+
+/// Says what a click on `frame` shows, given the `next` frame.
+fn describe_next_frame(frame: &LessonFrame, next: &LessonFrame) -> String {
+    match next.kind {
+        FrameKind::StudentResult => "the result".to_owned(),
+        FrameKind::Answer(_) => "the answer".to_owned(),
+        FrameKind::TaskSolved => "a step of the solution".to_owned(),
+        FrameKind::Read | FrameKind::Question(_) | FrameKind::Task(_) => {
+            if next.page != frame.page {
+                return next.page_spec().title.to_string();
+            }
+            let new_text = next.text.strip_prefix(&frame.text).unwrap_or(&next.text).trim();
+            match frame.first_action_toward(next) {
+                Some(action) => describe_upcoming_action(&frame.view, frame.run.world(), action),
+                None if new_text.is_empty() => "more of this page".to_owned(),
+                None => strip_markdown(new_text),
+            }
+        }
+    }
 }
 
 #[cfg(test)]

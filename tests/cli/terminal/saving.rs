@@ -173,7 +173,23 @@ fn notes_window_follows_a_lesson_from_a_file() {
 }
 
 #[test]
-fn notes_include_the_text_the_answer_the_solution_and_the_next_title() {
+fn notes_announce_each_stage_of_a_page() {
+    let text = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [
+        Page(title: "Stages", say: "Words.", kind: Demo(stages: [
+            (say: "It is down.", actions: ["crash A0"]), (say: "Two are left.")])),
+    ])"#;
+    let data = tempdir().unwrap();
+    fs::write(data.path().join("own.ron"), text).unwrap();
+    let notes = Terminal::start(data.path(), &["slides", "--notes"]);
+    let mut lesson = open_lesson(data.path());
+    for next in ["A0 crashes.", "Two are left.", "the end"] {
+        notes.wait_for(&format!("Next: {next}"));
+        lesson.type_keys(" ");
+    }
+}
+
+#[test]
+fn notes_include_the_text_the_answer_the_solution_and_what_comes_next() {
     // `open_lesson` waits for "Words." to appear.
     let text = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [
         Page(title: "Quiz", notes: "Take a vote.", kind: Question(ask: "Words. Tea?",
@@ -194,12 +210,12 @@ fn notes_include_the_text_the_answer_the_solution_and_the_next_title() {
     wait_for_notes(
         &lesson,
         "Quiz (1 of 2)\n\nWords. Tea?\n\nNotes: Take a vote.\n\nAnswer: Yes.\nIt is hot.\n\n\
-         Next: Task",
+         Next: the answer",
     );
     lesson.type_keys("j2\r");
     wait_for_notes(
         &lesson,
-        "Task (2 of 2)\n\nGo.\n\nHint: Try A0.\n\nSolution, from the start: A0 crashes.\n\nNext: the end",
+        "Task (2 of 2)\n\nGo.\n\nHint: Try A0.\n\nSolution, from the start: A0 crashes.\n\nNext: a step of the solution",
     );
 }
 
