@@ -119,7 +119,6 @@ fn crashing_the_leader_on_slide_32_leads_to_a_takeover() {
     tui.does_not_show("Replica R0");
 }
 
-/// Follows the speaker notes of slide 32.
 #[test]
 fn command_b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
     for (is_p1a_dropped, log) in [(true, "B"), (false, "A")] {
@@ -131,6 +130,16 @@ fn command_b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
             tui.press("d enter").shows("p1a(0.1) from L1 to A0");
         }
         tui.press_until("space", 30, |tui| log_of_r0(tui) == log);
+    }
+}
+
+/// Follows the speaker notes of slide 32, from each of its frames.
+#[test]
+fn preemption_on_slide_32_gets_a_chosen_at_first_and_b_one_click_later() {
+    for (keys, log) in [("", "A"), ("page-down", "B")] {
+        let mut tui = slides();
+        tui.enter("j", "32").press(keys).press("p L 0");
+        tui.press_until("space", 60, |tui| log_of_r0(tui) == log);
     }
 }
 
