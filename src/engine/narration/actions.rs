@@ -1,6 +1,9 @@
 //! Describes an action that has not happened yet, without revealing its outcome.
 
-use super::phrases::{join_with_and, machines_with_is_or_are, monitored_leader_names};
+use super::phrases::{
+    NARRATION_WIDTH, first_that_fits, join_with_and, machines_with_is_or_are,
+    monitored_leader_names,
+};
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{OnPreempted, StableField};
 use crate::engine::sim::{
@@ -84,8 +87,9 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
 
 fn network_fault_label(view: &ViewOptions, verb: &str, envelope: &Envelope) -> String {
     let Envelope { from, to, message } = envelope;
-    let label = view.message_notation(message);
-    format!("The network {verb} {label} from {from} to {to}")
+    let labels = Detail::ON_SCREEN.into_iter().map(|detail| view.notation(detail).message(message));
+    let wordings = labels.map(|label| format!("The network {verb} {label} from {from} to {to}"));
+    first_that_fits(NARRATION_WIDTH - ".".len(), wordings)
 }
 
 /// Returns the links that `partition` restores in `world`, provided that it cuts no new ones.

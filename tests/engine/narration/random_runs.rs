@@ -14,7 +14,7 @@ use super::{Run, claims, default_view};
 const STEPS_PER_RUN: usize = 120;
 
 /// The steps of one random run per option set.
-pub(super) static STEPS: LazyLock<Vec<Step>> = LazyLock::new(|| random_steps(0));
+pub(super) static STEPS: LazyLock<Vec<Step>> = LazyLock::new(|| random_steps(0, &[]));
 
 #[test]
 fn narration_is_accurate_and_rarely_exceeds_its_width() {
@@ -30,6 +30,18 @@ fn narration_is_accurate_and_rarely_exceeds_its_width() {
     let total = lines.len();
     lines.retain(|line| line.width() > NARRATION_WIDTH);
     assert!(lines.len() * 200 <= total, "of {total} lines: {lines:#?}");
+}
+
+/// The screen leaves out the later sentences of a long narration, but has to cut the first.
+#[test]
+fn first_sentence_fits_with_names_of_five_letters() {
+    let names = ["apple", "grape", "lemon", "mango", "melon", "olive", "peach"];
+    for step in random_steps(0, &names) {
+        let text = narrate_step(&default_view(), &step);
+        let first = text.split_inclusive(". ").next().unwrap().trim_end();
+        let has_name = names.iter().any(|name| first.contains(name));
+        assert!(!has_name || first.width() <= NARRATION_WIDTH, "{first}");
+    }
 }
 
 /// Returns the receivers of the messages that `step` sends but doesn't leave in the network.
@@ -96,7 +108,7 @@ fn step_is_blamed_on_a_bug_only_if_the_bug_changes_its_outcome() {
 #[ignore = "takes minutes, even with --release"]
 fn narration_is_accurate_in_thousands_of_runs() {
     for round in 1..40 {
-        for step in random_steps(round * 101) {
+        for step in random_steps(round * 101, &[]) {
             claims::check(&step);
         }
     }
@@ -127,8 +139,8 @@ fn option_sets() -> Vec<String> {
     variants.chain(lost_fields).chain(bugs).collect()
 }
 
-/// Plays one run per option set and returns the steps.
-fn random_steps(first_seed: u64) -> Vec<Step> {
+/// Plays one run per option set and returns the steps. The first commands get the `names`.
+fn random_steps(first_seed: u64, names: &[&str]) -> Vec<Step> {
     let mut steps = Vec::new();
     for (seed, options) in (first_seed..).zip(option_sets()) {
         // This bug has an effect only with an even number of acceptors.
@@ -141,7 +153,8 @@ fn random_steps(first_seed: u64) -> Vec<Step> {
                 format!("acceptors: {acceptors}, leaders: {leaders}, replicas: {replicas}")
             }
         };
-        let fields = format!("cluster: ({cluster}, clients: 2), options: ({options})");
+        let fields =
+            format!("cluster: ({cluster}, clients: 2), options: ({options}), names: {names:?}");
         let mut state = Run::new(&fields, "").state;
         let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
         for _ in 0..STEPS_PER_RUN {

@@ -281,3 +281,20 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn takeover_is_explained_however_long_the_names_are() {
+    for length in [3, 5, 14] {
+        let [own, other] = ["x", "y"].map(|letter| letter.repeat(length));
+        let mut tui = sandbox_after(&format!(
+            "propose L0 1 {own}; propose L1 1 {other}; elect L0; phase1 L0 A0 A1; phase2 L0 A0"
+        ));
+        tui.apply("elect L0; phase1 L0 A0 A1").shows(&format!("Phase 1 reported {own}"));
+        tui.apply("elect L1 1; phase1 L1 A1 A2; phase2 L1 A1");
+        for quorum in ["A0 A1", "A1 A2"] {
+            let mut tui = Tui::run(tui.run_tree());
+            tui.apply(&format!("elect L0 2; phase1 L0 {quorum}"));
+            tui.shows(&format!("L0 wins. It must propose {other}"));
+        }
+    }
+}

@@ -114,7 +114,7 @@ impl AcceptorStepNarrator<'_> {
         let text = if before.accepted.contains(&pvalue) {
             format!("{id} has already accepted {pvalue_text} and sends another p2b.")
         } else if pvalue.slot < after.gc_slot {
-            format!("{id} votes for {pvalue_text} but does not keep it: the slot is collected.")
+            format!("{id} votes for {pvalue_text} but discards it: the slot is collected.")
         } else if after.ballot_num != before.ballot_num {
             format!("{id} adopts ballot {} and accepts {pvalue_text}.", pvalue.ballot)
         } else {

@@ -491,9 +491,11 @@ impl LeaderStepNarrator<'_> {
         let Self { view, id, .. } = self;
         if let [(_, command)] = takeover.proposals[..] {
             let name = view.command_name(command);
-            return format!(
-                "{id} wins. Phase 1 reported {name}, which {id} already meant to propose."
-            );
+            let reported = format!("{id} wins. Phase 1 reported {name}");
+            return first_fitting_narration([
+                format!("{reported}, which {id} already meant to propose."),
+                format!("{reported}, its own proposal."),
+            ]);
         }
         // Don't list these as all that phase 1 reported. It may also report votes for the slots of
         // another configuration, which has yet to adopt the ballot.
@@ -516,7 +518,11 @@ impl LeaderStepNarrator<'_> {
             format!("{id} wins. It must propose {}", view.command_name(highest_vote.command));
         let pvalue = view.pvalue_notation(highest_vote);
         if highest_competing_vote(self.step, highest_vote).is_some() {
-            return format!("{must_propose}: the highest vote reported is {pvalue}.");
+            return first_fitting_narration([
+                format!("{must_propose}: the highest vote reported is {pvalue}."),
+                format!("{must_propose}: the highest report is {pvalue}."),
+                format!("{must_propose}, the highest vote reported."),
+            ]);
         }
         let not_own = own_command.map_or(String::new(), |own_command| {
             format!(", not {}", view.command_name(own_command))
@@ -528,6 +534,7 @@ impl LeaderStepNarrator<'_> {
             format!("{must_propose}{not_own}, because {reporter} reported {pvalue}."),
             format!("{must_propose}{not_own}: {reporter} reported {pvalue}."),
             format!("{must_propose}: {reporter} reported {pvalue}."),
+            format!("{must_propose}, which {reporter} reported."),
         ])
     }
 

@@ -166,9 +166,12 @@ impl<'a> ReplicaStepNarrator<'a> {
     fn describe_full_window(&self, command: CommandId) -> StepDescription {
         let (id, slot_out) = (self.id, self.after.slot_out);
         let name = self.view.command_name(command);
-        let decision = format!("the decision for slot {slot_out}");
+        let queues = format!("{id} queues {name}: its window is full until it");
         StepDescription {
-            text: format!("{id} queues {name}: its window is full until it learns {decision}."),
+            text: first_fitting_narration([
+                format!("{queues} learns the decision for slot {slot_out}."),
+                format!("{queues} performs slot {slot_out}."),
+            ]),
             summary: format!("{id} queues {name}"),
         }
     }
@@ -182,7 +185,9 @@ impl<'a> ReplicaStepNarrator<'a> {
             summary: format!("{id} learns that {name} gets slot {slot}"),
         };
         if slot_out <= slot {
-            return only_learns(format!("{learns}, but must perform slot {slot_out} first."));
+            let wordings = [learns, format!("{id} learns that {name} gets slot {slot}")]
+                .map(|learns| format!("{learns}, but must perform slot {slot_out} first."));
+            return only_learns(first_fitting_narration(wordings));
         }
         if let Some(earlier) = self.earlier_slot_of_duplicate(slot) {
             let skips = format!("{id} skips slot {slot}");
