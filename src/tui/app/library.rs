@@ -5,6 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use crate::engine::narration::join_with_and;
+use crate::engine::protocol::Cluster;
 use crate::engine::syntax::{FileError, Lesson, LessonTrack, Scenario};
 use crate::engine::wording::format_count;
 use crate::lesson::{LessonProgress, built_in_lessons};
@@ -19,6 +20,8 @@ pub struct SavedRun {
     pub file_stem: String,
     /// Its title.
     pub title: String,
+    /// The number of its processes of each role.
+    pub cluster: Cluster,
     /// The step at which the user left off.
     pub step: u32,
     /// A summary of that step, or an empty string if there is none.
@@ -39,18 +42,12 @@ impl SavedRun {
     /// Creates an entry for the file `file_stem`. `scenario` need not include its actions, so
     /// [`Scenario::parse_summary_fields`] is enough.
     fn new(file_stem: String, scenario: &Scenario) -> Self {
-        let cluster = scenario.cluster;
-        let title = match scenario.title.as_str() {
-            "" | DEFAULT_RUN_TITLE => {
-                format!("{} acceptors, {} leaders", cluster.acceptors, cluster.leaders)
-            }
-            title => title.to_owned(),
-        };
         let autosave = scenario.autosave.as_deref();
         let experiment = autosave.and_then(|saved| saved.experiment.as_ref());
         Self {
             file_stem,
-            title,
+            title: scenario.title.clone(),
+            cluster: scenario.cluster,
             step: scenario.saved_position.unwrap_or_default().step,
             last_step: autosave.map_or_else(String::new, |saved| saved.last_step.clone()),
             saved_at: autosave.map(|saved| saved.time),
@@ -61,12 +58,17 @@ impl SavedRun {
         }
     }
 
-    /// Returns the title, and what happened last.
+    /// Returns the title, and what happened last. A run without a title of its own ends with its
+    /// cluster instead, because most runs have the same one, and a list cuts off the end.
     pub(super) fn label(&self) -> String {
-        if self.last_step.is_empty() {
-            return self.title.clone();
+        let acceptors = format_count(self.cluster.acceptors, "acceptor", "acceptors");
+        let leaders = format_count(self.cluster.leaders, "leader", "leaders");
+        match (self.title.as_str(), self.last_step.as_str()) {
+            ("" | DEFAULT_RUN_TITLE, "") => format!("{acceptors}, {leaders}"),
+            ("" | DEFAULT_RUN_TITLE, last_step) => format!("{last_step} ({acceptors}, {leaders})"),
+            (title, "") => title.to_owned(),
+            (title, last_step) => format!("{title}: {last_step}"),
         }
-        format!("{}: {}", self.title, self.last_step)
     }
 }
 

@@ -274,3 +274,10 @@ fn next_milestone_is_not_sought_beyond_the_end_of_a_demonstration() {
     let mut tui = demonstration("space space home");
     assert_eq!(tui.press(">").shows("last recorded step").step_number(), 2);
 }
+
+#[test]
+fn unnamed_runs_are_listed_by_their_last_step() {
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("> z > p L 0 end q").click_on("Saved runs");
+    tui.shows("▸L0 is preempted").shows("  L0 becomes active (3 acceptors");
+}
