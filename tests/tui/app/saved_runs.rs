@@ -242,6 +242,13 @@ fn demonstration_is_saved_to_its_own_file_by_default() {
 }
 
 #[test]
+fn saving_does_not_suggest_the_file_of_a_timetable() {
+    let timetable = r#"Scenario(format: 1, title: "Week 5", timetable: ["at 1s"])"#;
+    let mut tui = Tui::of(Session::from_scenario_text("plot.ron", timetable).unwrap().0);
+    tui.press("S enter").shows("Type a name first");
+}
+
+#[test]
 fn undone_change_is_mentioned_on_saving_and_does_not_make_a_lesson_run_backward() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.press("> c A 1 space space C x enter left left left home").enter("S", "one");

@@ -126,8 +126,9 @@ impl Session {
         let (title, run, error) = load_scenario(&scenario, file, text)?;
         let mut play = FreePlay::sandbox(title, run);
         // Saving writes only `.ron` files. It doesn't suggest the file of a run that was cut short,
-        // which has the other actions.
-        let is_writable = error.is_none() && file.strip_suffix(".ron").is_some();
+        // which has the other actions, or a timetable, which hundreds of steps would replace.
+        let is_writable =
+            error.is_none() && scenario.timetable.is_empty() && file.strip_suffix(".ron").is_some();
         play.set_opened_from(is_writable.then_some(file));
         Ok((Self::loaded_from(&scenario, play), error))
     }
