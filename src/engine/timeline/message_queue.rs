@@ -128,6 +128,14 @@ impl MessageQueue {
         }
     }
 
+    /// Gives the free digits to the deliverable messages that have none.
+    pub(super) fn assign_free_digits(&mut self, world: &World) {
+        let deliverable = self.messages.values().filter(|envelope| !world.is_held(envelope));
+        let is_new = false;
+        self.digits.update(deliverable.map(|envelope| (envelope, is_new)).collect());
+        self.rows = self.rows.updated_for(&self.digits);
+    }
+
     /// Reassigns the digits from 1, oldest first, to the messages that satisfy `is_shown`.
     pub(super) fn reassign_digits(&mut self, world: &World, is_shown: impl Fn(&Envelope) -> bool) {
         let deliverable = self

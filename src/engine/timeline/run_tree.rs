@@ -279,6 +279,14 @@ impl RunTree {
         self.nodes.current_mut().message_queue = queue;
     }
 
+    /// Gives the free [digits](Self::digits) to the deliverable messages that have none. The other
+    /// messages keep theirs.
+    pub fn assign_free_digits(&mut self) {
+        let mut queue = self.nodes.current().message_queue.clone();
+        queue.assign_free_digits(self.world());
+        self.nodes.current_mut().message_queue = queue;
+    }
+
     /// From the next step on, gives digits only to the messages that `view` shows, or with `None`
     /// to all. A hidden message would take a digit that a visible one has just given up.
     pub fn limit_digits_to(&mut self, view: Option<&ViewOptions>) {

@@ -230,3 +230,16 @@ fn digit_on_any_page_shows_the_digits_or_says_why_not() {
     });
     assert!(experiments > reduced_in_debug_build(100));
 }
+
+#[test]
+fn messages_that_a_page_hid_get_digits_when_an_experiment_opens() {
+    for keys in ["t", "C x enter"] {
+        let mut tui = Tui::pages(
+            r#"Page(title: "Hidden", say: "Hi.", hides: [p1b], setup: ["elect L0; deliver L0>A0"])"#,
+        );
+        let on_page = digits(tui.run_tree());
+        let in_experiment = digits(tui.press(keys).run_tree());
+        assert_eq!((on_page.len(), in_experiment.len()), (2, 3), "{keys}");
+        assert!(on_page.iter().all(|(envelope, digit)| in_experiment[envelope] == *digit));
+    }
+}

@@ -42,7 +42,10 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
     if is_only_text {
         visibility.switch_to_sandbox_layout();
     }
-    FreePlay::new(&title_on(frame), run.clone(), visibility)
+    // The messages that the page hid have no digits, and `t` opens an experiment without a step.
+    let mut run = run.clone();
+    run.assign_free_digits();
+    FreePlay::new(&title_on(frame), run, visibility)
 }
 
 /// Returns the title of an experiment on `frame`, until the user names it.

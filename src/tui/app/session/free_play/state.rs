@@ -270,7 +270,7 @@ impl FreePlay {
         if !matches!(main_content(&self.scene_input()), MainContent::Cluster) {
             self.visibility.switch_to_sandbox_layout();
         }
-        // The experiment may show messages that the lesson's page hid. Those have no digits yet.
+        // A message on screen may share the digit of its bundle, or a hidden one may have taken it.
         let (run, view) = (self.stepper.run(), self.visibility.view());
         let lacks_digit =
             |envelope| !run.world().is_held(envelope) && run.digits().of(envelope).is_none();
