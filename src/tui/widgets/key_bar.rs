@@ -68,12 +68,12 @@ const fn is_always_shown(hint: &KeyHint) -> bool {
 
 /// Splits `row` into a free area and, at its right end, the area for `hints`.
 fn split_off_hint_area(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
-    Layout::horizontal([
-        Constraint::Fill(1),
-        Constraint::Length(total_hints_width(hints, USUAL_GAP)),
-    ])
-    .spacing(u16::from(!hints.is_empty()))
-    .areas(row)
+    let width = total_hints_width(hints, USUAL_GAP);
+    // Beside an input field, "[Esc] cancel" may fill the row. A gap would cut off its last letter.
+    let has_gap = 0 < width && width < row.width;
+    Layout::horizontal([Constraint::Fill(1), Constraint::Length(width)])
+        .spacing(u16::from(has_gap))
+        .areas(row)
 }
 
 /// Returns `[key] label`.

@@ -405,3 +405,8 @@ fn attack_for_which_one_crash_is_enough_may_use_two() {
     tui.apply("crash A1").apply("restart A1").apply("crash A2").apply("restart A2");
     tui.apply("deliver L0>A2 p1a").apply("deliver L0>A2 p2a").shows("SOLVED");
 }
+
+#[test]
+fn only_hint_beside_an_input_field_is_not_cut_off() {
+    race(DELIVER_ONLY).press("s").does_not_show("[Enter]").shows("[Esc] cancel");
+}
