@@ -410,3 +410,10 @@ fn attack_for_which_one_crash_is_enough_may_use_two() {
 fn only_hint_beside_an_input_field_is_not_cut_off() {
     race(DELIVER_ONLY).press("s").does_not_show("[Enter]").shows("[Esc] cancel");
 }
+
+#[test]
+fn advice_on_a_refused_fault_leads_to_an_experiment() {
+    let mut tui = race(DELIVER_ONLY);
+    tui.press("c A 0").shows("To experiment, finish it first.");
+    assert!(tui.press("page-down c A 0").is_in_experiment());
+}
