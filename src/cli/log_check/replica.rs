@@ -14,17 +14,20 @@ pub(super) struct ReplicaChecker {
     first_slot: LogSlot,
     /// As of the last `resume` event. The next `resume` need not check the slots below it again.
     first_unchosen_slot: LogSlot,
-    /// The next slot of each replica, with the `apply` or `resume` line that set this slot.
-    next_slot_by_replica: BTreeMap<String, (LogSlot, LogLine)>,
+    next_slot_by_replica: BTreeMap<String, NextSlot>,
+}
+
+/// The slot that a replica is to apply next.
+struct NextSlot {
+    slot: LogSlot,
+    /// The `apply` or `resume` line that set the slot.
+    line: LogLine,
+    is_set_by_resume: bool,
 }
 
 impl ReplicaChecker {
     pub(super) fn new(first_slot: LogSlot) -> Self {
         Self { first_slot, first_unchosen_slot: first_slot, next_slot_by_replica: BTreeMap::new() }
-    }
-
-    fn set_next_slot(&mut self, node: &str, slot: LogSlot, line: &LogLine) {
-        self.next_slot_by_replica.insert(node.to_owned(), (slot, line.clone()));
     }
 
     /// Checks and records a `resume` event: after a restart or a snapshot, the replica's state
@@ -46,7 +49,8 @@ impl ReplicaChecker {
             let error = LogError::violation(LogRule::ResumeAfterChosen, message);
             return Err(error.with_offending_span(line.field_span("slot")));
         }
-        self.set_next_slot(node, slot, line);
+        let next = NextSlot { slot, line: line.clone(), is_set_by_resume: true };
+        self.next_slot_by_replica.insert(node.to_owned(), next);
         Ok(())
     }
 
@@ -59,7 +63,8 @@ impl ReplicaChecker {
         check_applied_is_chosen(apply, chosen, line)?;
         self.check_in_order(apply, chosen, line)?;
         check_not_duplicate(apply, chosen, line)?;
-        self.set_next_slot(&apply.node, apply.slot + 1, line);
+        let next = NextSlot { slot: apply.slot + 1, line: line.clone(), is_set_by_resume: false };
+        self.next_slot_by_replica.insert(apply.node.clone(), next);
         Ok(())
     }
 
@@ -71,7 +76,7 @@ impl ReplicaChecker {
     ) -> CheckResult {
         let (node, slot) = (&apply.node, apply.slot);
         let next_slot_and_line = self.next_slot_by_replica.get(node);
-        let next = next_slot_and_line.map_or(self.first_slot, |(next, _)| *next);
+        let next = next_slot_and_line.map_or(self.first_slot, |next| next.slot);
         // A replica may skip the slots of no-ops and of duplicate commands.
         let first_required = chosen.next_unskippable_slot(next);
         if (next..=first_required).contains(&slot) {
@@ -90,9 +95,12 @@ impl ReplicaChecker {
                 violation(format!("{name} applies slot {slot} before slot {first_required}")),
             )
         };
-        if let Some((_, earlier_line)) = next_slot_and_line {
+        if let Some(NextSlot { line: earlier_line, is_set_by_resume, .. }) = next_slot_and_line {
             error = error
                 .with_evidence(earlier_line.field_span("slot"), format!("{name}'s previous event"));
+            if *is_set_by_resume {
+                return Err(error);
+            }
         }
         Err(error.with_note(
             NoteKind::Help,

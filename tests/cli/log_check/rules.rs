@@ -255,6 +255,18 @@ fn only_resume_lets_a_replica_go_back_or_jump_ahead() {
 }
 
 #[test]
+fn replica_that_has_just_logged_a_resume_is_not_told_to_log_one() {
+    let log = Log::new().elect().choose(1, "A").choose(2, "B").choose(3, "C");
+    for (slot, command) in [(1, "A"), (3, "C")] {
+        let advises_resume = |log: Log| {
+            log.apply(slot, command).assert_breaks(LogRule::ApplyInOrder).contains("log a `resume`")
+        };
+        assert!(!advises_resume(log.clone().resume(2)));
+        assert!(advises_resume(log.clone().resume(1).apply(1, "A")));
+    }
+}
+
+#[test]
 fn replica_cannot_resume_beyond_a_slot_that_is_not_chosen() {
     let log = Log::new().elect().choose(1, "A").choose(3, "C").resume(2);
     for slot in [3, 4] {
