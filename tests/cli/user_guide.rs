@@ -108,7 +108,8 @@ fn model_checker_gives_the_documented_verdicts() {
     }
 }
 
-/// Each row of the README's table has the keys, and then a quotation from the screen.
+/// Each row of the README's table has the keys, and then a quotation from the screen. Any keys
+/// after that restore correct Paxos.
 #[test]
 fn readme_examples_work_alone_and_in_sequence() {
     let readme = read("README.md");
@@ -119,18 +120,21 @@ fn readme_examples_work_alone_and_in_sequence() {
         tui.press("2");
         for row in rows_to_try {
             let (keys, outcome) = row.split('|').skip(2).next_tuple().unwrap();
-            for key in code_in(keys) {
-                match key {
-                    "Enter" | "End" => _ = tui.press(&key.to_lowercase()),
-                    typed => {
-                        for character in typed.chars() {
-                            tui.press(&character.to_string().replace(' ', "space"));
-                        }
-                    }
-                }
-            }
+            press_documented_keys(&mut tui, keys);
             tui.shows(outcome.split('"').nth(1).unwrap());
+            press_documented_keys(&mut tui, outcome);
+            assert!(tui.world().context().is_correct_paxos(), "{row}");
         }
+    }
+}
+
+fn press_documented_keys(tui: &mut Tui, text: &str) {
+    for key in code_in(&text.replace("`Space` five times", &"`Space` ".repeat(5))) {
+        tui.press(&match key {
+            "Enter" | "End" | "Space" => key.to_lowercase(),
+            "←" => "left".to_owned(),
+            typed => typed.chars().join(" "),
+        });
     }
 }
 
