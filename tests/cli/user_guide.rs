@@ -93,6 +93,16 @@ fn shell_examples_succeed() {
 }
 
 #[test]
+fn documented_timetable_can_be_simulated() {
+    let dir = tempdir().unwrap();
+    let guide = read("docs/timed-mode.md");
+    let example = guide.split("```").find_map(|block| block.strip_prefix("ron")).unwrap();
+    fs::write(dir.path().join("run.ron"), example).unwrap();
+    let output = paxoscope(dir.path(), &["simulate", "run.ron"]);
+    assert_eq!(output.code, Some(0), "{}", output.err);
+}
+
+#[test]
 fn model_checker_gives_the_documented_verdicts() {
     let page = read("docs/model-checker.md");
     let examples =
