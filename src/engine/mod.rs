@@ -10,4 +10,5 @@ pub mod protocol;
 pub mod sim;
 pub mod syntax;
 pub mod timeline;
+#[doc(hidden)]
 pub mod wording;

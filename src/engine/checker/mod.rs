@@ -23,7 +23,7 @@ mod run_builder;
 mod summary;
 mod verdict_text;
 
-pub use ballot_search::{BallotSearch, SortedRun, is_plain_paxos};
+pub use ballot_search::{BallotSearch, is_plain_paxos};
 pub use bfs::BreadthFirstSearch;
 pub use query::{Budget, Goal, Query, SearchOutcome};
 pub use reach_question::{BallotNumbering, ReachQuestion};
@@ -31,3 +31,7 @@ pub use reachability_check::{NextProposal, Outage, ReachabilityCheck, Verdict};
 pub use reason::{BallotRange, Reason};
 pub use summary::{BallotSummary, ProposalOrigin, summarize_ballots};
 pub use verdict_text::{VerdictText, VerdictWriter};
+
+// Public only for the application and its tests.
+#[doc(hidden)]
+pub use ballot_search::SortedRun;

@@ -30,20 +30,32 @@ mod view_options;
 mod violation;
 
 pub use actions::describe_upcoming_action;
+pub use grids::{LogCell, LogGrid, PValueVoteRow, VoteGrid};
+pub use milestone::Milestone;
+pub use step::{narrate_step, preview_action_narration, summarize_step};
+pub use view_options::{HideableConcept, ProcessGroup, ViewItem, ViewOptions};
+pub use violation::{SafetyStatus, describe_violation};
+
+// Public only for the application and its tests.
+#[doc(hidden)]
 pub use box_contents::{
     ReplyStatus, Tally, VisibleField, lost_vote_wordings, process_status_wordings, visible_fields,
 };
+#[doc(hidden)]
 pub use cluster_notes::{
     lagging_replica_note, outdated_leaders, pending_configuration_note, reproposal_note,
 };
+#[doc(hidden)]
 pub use description::SUMMARY_WIDTH;
+#[doc(hidden)]
 pub use environment::summarize_option_change;
-pub use grids::{LogCell, LogGrid, PValueVoteRow, VoteGrid};
+#[doc(hidden)]
 pub use losses::loss_note;
-pub use milestone::Milestone;
+#[doc(hidden)]
 pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and, join_with_or};
+#[doc(hidden)]
 pub use progress::{progress_wordings, repair_advice, timed_stall_reason, untimed_stall_reason};
+#[doc(hidden)]
 pub use roles::leader::takeover_note;
-pub use step::{narrate_step, preview_action_narration, summarize_step, without_comparison};
-pub use view_options::{HideableConcept, ProcessGroup, ViewItem, ViewOptions};
-pub use violation::{SafetyStatus, describe_violation};
+#[doc(hidden)]
+pub use step::without_comparison;

@@ -35,7 +35,7 @@ mod world;
 pub use action::{Action, ActionClass, ActionKind, OptionChange, SetChange};
 pub use costs::{MessageCost, RunCosts};
 pub use diagnosis::{AwaitedReply, WaitCause, WaitForReply};
-pub use fields::{FieldValue, ProcessField, process_fields, recent_process_fields};
+pub use fields::{FieldValue, ProcessField, process_fields};
 pub use history::History;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};
 pub(crate) use invariants::{violates_agreement, violates_agreement_in};
@@ -58,9 +58,15 @@ pub use setup::{
 pub use step::{State, Step};
 pub use timed::{
     BackOff, Clock, FailureDetector, InvalidTiming, Measurement, Measurements, Metrics,
-    ParseTimingError, PlotQuantity, Simulation, TimeAxisMark, TimingSetting, TimingSettings,
+    ParseTimingError, Simulation, TimingSetting, TimingSettings,
 };
 pub use when_idle::{CommandSubmissionMode, ElectionReason, next_client_request};
 pub(crate) use when_idle::{action_when_nothing_is_deliverable, election_step_if_leaderless};
 pub(crate) use world::MAX_ROUND;
 pub use world::{AcceptorStatus, MembershipChange, NotEnabled, World};
+
+// Public only for the application and its tests.
+#[doc(hidden)]
+pub use fields::recent_process_fields;
+#[doc(hidden)]
+pub use timed::{PlotQuantity, TimeAxisMark};

@@ -26,16 +26,10 @@ mod ron_file;
 mod scenario;
 
 pub use action::{format_action, parse_action};
-pub use action_script::{format_steps, parse_actions, parse_actions_rejecting_typos};
+pub use action_script::{format_steps, parse_actions};
 pub(crate) use error::quote_user_input;
-pub use error::{
-    ActionError, FileError, TextPosition, did_you_mean, escape_unprintable, is_unprintable,
-    suggestion_suffix,
-};
-pub use lesson::{CoursePart, Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
-pub use markdown::{
-    Paragraph, SpanStyle, StyledSpan, escape_markdown, parse_markdown, strip_markdown,
-};
+pub use error::{ActionError, FileError, TextPosition};
+pub use lesson::{CoursePart, Lesson, LessonTrack};
 pub use message_description::format_message;
 pub use page::{
     ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LessonText, NewRunSpec, Page,
@@ -43,9 +37,22 @@ pub use page::{
     TimedSpec,
 };
 pub use predicate::format_predicate;
-pub use reach::{example_reach_query, parse_reach, resembles_reach_query};
+pub use reach::parse_reach;
 pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
-pub use scenario::{
-    Autosave, Branch, Caption, RunPosition, SavedExperiment, SavedFrame, Scenario, TimedLine,
-    format_cluster_and_options,
+pub use scenario::{Branch, Caption, RunPosition, Scenario, TimedLine, format_cluster_and_options};
+
+// Public only for the application and its tests.
+#[doc(hidden)]
+pub use action_script::parse_actions_rejecting_typos;
+#[doc(hidden)]
+pub use error::{did_you_mean, escape_unprintable, is_unprintable, suggestion_suffix};
+#[doc(hidden)]
+pub use lesson::{is_lesson_source, is_valid_lesson_id};
+#[doc(hidden)]
+pub use markdown::{
+    Paragraph, SpanStyle, StyledSpan, escape_markdown, parse_markdown, strip_markdown,
 };
+#[doc(hidden)]
+pub use reach::{example_reach_query, resembles_reach_query};
+#[doc(hidden)]
+pub use scenario::{Autosave, SavedExperiment, SavedFrame};

@@ -25,16 +25,24 @@ mod templates;
 mod timetable;
 
 pub use annotations::BranchInfo;
-pub use bug_free_replay::BugFreeReplayPlan;
 pub use cursor_tree::NodeId;
-pub use digits::{Bundle, Digits};
-pub use marks::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
-pub use plan::Plan;
 pub use replay::{MissingQuorum, PhaseInstance, Replay};
-pub use rival_commands::{Contender, RivalCommands, RivalCommandsError};
-pub use rows::{LabelRows, anchor_in_flight};
 pub use run_tree::RunTree;
 pub use scenario::{run_from_scenario, run_from_scenario_until_error, scenario_from_run};
 pub use suggested_action::{next_timed_action, run_until_idle, suggested_action};
 pub use timetable::{MAX_TIMETABLE_TIME, TimedRun, TimetableError};
+
+// Public only for the application and its tests.
+#[doc(hidden)]
+pub use bug_free_replay::BugFreeReplayPlan;
+#[doc(hidden)]
+pub use digits::{Bundle, Digits};
+#[doc(hidden)]
+pub use marks::{MarkKind, TimelineMark};
+#[doc(hidden)]
+pub use plan::Plan;
+#[doc(hidden)]
+pub use rival_commands::{Contender, RivalCommands, RivalCommandsError};
+#[doc(hidden)]
+pub use rows::{LabelRows, anchor_in_flight};

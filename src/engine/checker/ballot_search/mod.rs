@@ -156,6 +156,7 @@ impl BallotSearch {
     }
 
     /// Returns the empty run at which the next pass begins. Tests use it to audit the fingerprints.
+    #[doc(hidden)]
     pub fn first_run_of_next_pass(&self) -> Option<SortedRun> {
         let pass = self.passes.front()?.clone();
         Some(SortedRun::new(&self.start, &self.goal, pass))
