@@ -174,7 +174,13 @@ impl Votes {
 
 /// Asserts that the box of `process` lists consecutive `entries`, and counts the rest.
 fn assert_list_shown(screen: &DrawnScreen, process: ProcessId, field: &str, entries: &[String]) {
-    let contents = screen.box_contents(process).replace("more,", "");
+    let mut contents = screen.box_contents(process).replace("more,", "");
+    // A proposal that the last step replaced is written `⟨1,A→B⟩`.
+    while let Some(arrow) = contents.find('→')
+        && let Some(separator) = contents[..arrow].rfind([',', ':'])
+    {
+        contents.replace_range(separator + 1..arrow + '→'.len_utf8(), "");
+    }
     let count = |left_out| if left_out > 0 { format!("+{left_out}") } else { String::new() };
     let mut ranges = (0..=entries.len()).flat_map(|end| (0..=end).map(move |start| start..end));
     let is_shown = ranges.any(|range| {
