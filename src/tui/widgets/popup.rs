@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! ╭ Replica R0 ─────────╮╭ Replica R1 ─────────╮
-//! │     ┏ Options ━━━━━━━━━━━━━━━━━━━━━━━┓     │    beside the popup, only lines remain
+//! │ log ┏ Options ━━━━━━━━━━━━━━━━━━━━━━━┓     │
 //! ╰──── ┃ (the contents)                 ┃ ────╯
 //!       ┗━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━┛
 //! ╭ Acceptor A0 ────────╮╭ Acceptor A1 ────────╮
@@ -15,7 +15,6 @@ use ratatui::text::Span;
 use ratatui::widgets::{Block, BorderType, Clear, Widget};
 
 use super::ClickAreas;
-use super::figures::box_drawing_sides_and_weight;
 use super::theme::{DIM, TITLE_BAR};
 use crate::engine::wording::truncate;
 
@@ -41,13 +40,6 @@ pub(super) fn draw_frame(
 ) -> Rect {
     clicks.retain(|(target, _)| !target.intersects(backdrop));
     buf.set_style(backdrop, Style::reset().patch(DIM));
-    // Text beside the popup would be scraps, such as "ballo".
-    let rows = Rect { y: area.y, height: area.height, ..backdrop };
-    for position in rows.positions() {
-        if box_drawing_sides_and_weight(buf[position].symbol()).is_none() {
-            buf[position].reset();
-        }
-    }
     Clear.render(area.outer(Margin::new(1, 0)).intersection(backdrop), buf);
 
     let contents = area.inner(FRAME);

@@ -3,7 +3,7 @@
 use itertools::iproduct;
 use paxoscope::tui::app::ClickTarget;
 use paxoscope::tui::widgets::MIN_SCREEN_SIZE;
-use ratatui::layout::Rect;
+use ratatui::layout::{Margin, Rect};
 use ratatui::style::{Color, Modifier};
 
 use crate::tui::fixtures::{
@@ -40,9 +40,7 @@ fn popup_dims_the_screen_moves_nothing_and_takes_all_clicks() {
         for at in backdrop.positions().filter(|&at| !popup.contains(at)) {
             let cell = &after.buf[at];
             assert_eq!((cell.fg, cell.bg), (Color::Reset, Color::Reset), "{after}");
-            if (popup.top()..popup.bottom()).contains(&at.y) {
-                assert!(!cell.symbol().contains(char::is_alphanumeric), "{after}");
-            } else {
+            if !popup.outer(Margin::new(1, 0)).contains(at) {
                 assert_eq!(cell.symbol(), before.buf[at].symbol(), "{before}\n{after}");
             }
         }
