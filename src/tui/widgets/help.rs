@@ -18,7 +18,7 @@ use super::ClickAreas;
 use super::text::{
     display_width, draw_lines, heading_line, highlight_notation, tab_areas, tab_bar_widget,
 };
-use super::theme::{BOLD, PLAIN};
+use super::theme::{BOLD, ESSENTIAL, PLAIN};
 use crate::tui::app::{ClickTarget, GLOSSARY, HelpPage, KeyGroup, LEGEND, key_help_rows};
 
 const TITLE: &str = "Help";
@@ -29,6 +29,9 @@ pub(super) const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
 
 /// The width to which the names of keys are padded.
 const KEY_WIDTH: usize = "Space".len();
+
+/// The keys that are enough for a first session. They stand out.
+const ESSENTIAL_KEYS: [&str; 8] = ["Space", "1-9", "←", "c", "r", "p", "f", "q"];
 
 const KEYS_FOOTER: [&str; 2] = [
     "Action, then target: c A2 crashes A2, and f w A2 wipes its disk.",
@@ -123,31 +126,39 @@ pub(super) fn spell_out_key(name: &str) -> String {
 
 fn draw_keys(area: Rect, buf: &mut Buffer) {
     if area.width < MIN_WIDTH_FOR_COLUMNS {
-        let lines = key_columns(area.width).into_iter().flatten();
+        let lines = key_columns(area.width).into_iter().flatten().flatten();
         draw_lines(lines.chain(KEYS_FOOTER.map(Line::from)), area, buf);
         return;
     }
     let columns: [Rect; 3] = Layout::horizontal([Constraint::Fill(1); 3]).spacing(1).areas(area);
     let width = columns.iter().map(|column| column.width).min();
+    let groups = key_columns(width.unwrap_or(0));
+    let spaced = groups.each_ref().map(|groups| groups.join(&Line::default()));
+    let has_room = spaced.iter().all(|lines| lines.len() + KEYS_FOOTER.len() < area.height.into());
+    let contents = if has_room { spaced } else { groups.map(|groups| groups.concat()) };
     let mut height = 0;
-    for (lines, column) in key_columns(width.unwrap_or(0)).into_iter().zip(columns) {
+    for (lines, column) in contents.into_iter().zip(columns) {
         height = height.max(lines.len());
         draw_lines(lines, column, buf);
     }
-    for (text, row) in KEYS_FOOTER.into_iter().zip(area.rows().skip(height)) {
+    for (text, row) in KEYS_FOOTER.into_iter().zip(area.rows().skip(height + usize::from(has_room)))
+    {
         text.render(row, buf);
     }
 }
 
-/// Returns the lines of the three columns of keys, each `width` columns wide.
-fn key_columns(width: u16) -> [Vec<Line<'static>>; 3] {
+/// Returns the groups of lines in the three columns of keys, each `width` columns wide.
+fn key_columns(width: u16) -> [Vec<Vec<Line<'static>>>; 3] {
     let mut columns: [Vec<_>; 3] = Default::default();
     let sections = key_help_rows().chunk_by(|(_, binding)| column_and_heading(binding.group));
     for ((column, heading), entries) in &sections {
-        columns[column].push(heading_line(&heading, width));
-        columns[column].extend(entries.map(|(keys, binding)| {
-            Span::styled(format!("{keys:<KEY_WIDTH$} "), BOLD) + Span::raw(binding.help)
+        let mut lines = vec![heading_line(&heading, width)];
+        lines.extend(entries.map(|(keys, binding)| {
+            let style = if ESSENTIAL_KEYS.contains(&keys.as_str()) { ESSENTIAL } else { PLAIN };
+            Span::styled(format!("{keys:<KEY_WIDTH$} "), style.patch(BOLD))
+                + Span::styled(binding.help, style)
         }));
+        columns[column].push(lines);
     }
     columns
 }
@@ -173,6 +184,13 @@ fn definition_table(entries: &[(&str, &str)]) -> Table<'static> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn every_essential_key_has_a_row() {
+        for key in ESSENTIAL_KEYS {
+            assert!(key_help_rows().any(|(keys, _)| keys == key), "{key}");
+        }
+    }
 
     #[test]
     fn no_definition_is_cut_off_in_the_narrow_layout() {

@@ -42,6 +42,9 @@ pub(super) const WARNING_FILL: Style = bold_on_background(BLACK, WARNING_BACKGRO
 /// The top row of a lesson's page, and the title of a popup.
 pub(super) const TITLE_BAR: Style = PLAIN.fg(WHITE).bg(TITLE_BACKGROUND);
 
+/// An entry of the help that a beginner needs.
+pub(super) const ESSENTIAL: Style = BOLD.fg(Color::Indexed(33));
+
 /// The digit that delivers a message in a task. It looks like a key on a keyboard.
 pub(super) const KEYCAP: Style = bold_on_background(BLACK, Color::Indexed(252));
 
@@ -179,11 +182,11 @@ pub struct DisplayOptions {
 const ASCII_FALLBACKS: &[(&str, char)] = &[
     ("─━–—", '-'),
     ("═", '='),
-    ("│┃║▌", '|'),
+    ("│┃║", '|'),
     ("╌┄┈╍┅┉·▁▂", '.'),
     ("╎┆┊╏┇┋░▃▄", ':'),
     ("╭╮╰╯├┤┬┴┼┌┐└┘┏┓┗┛┣┫┳┻╋┯┷±", '+'),
-    ("█▅▆▇≠", '#'),
+    ("█▌▅▆▇≠", '#'),
     ("⟨", '('),
     ("⟩", ')'),
     ("…", '~'),
