@@ -174,7 +174,8 @@ impl Votes {
 
 /// Asserts that the box of `process` lists consecutive `entries`, and counts the rest.
 fn assert_list_shown(screen: &DrawnScreen, process: ProcessId, field: &str, entries: &[String]) {
-    let mut contents = screen.box_contents(process).replace("more,", "");
+    let mut contents =
+        screen.box_contents(process).replace("more,", "").replace("more]", "]").replace(",+", "+");
     // A proposal that the last step replaced is written `⟨1,A→B⟩`.
     while let Some(arrow) = contents.find('→')
         && let Some(separator) = contents[..arrow].rfind([',', ':'])

@@ -4,14 +4,14 @@
 //! active: true → false            a value that the last step replaced
 //! accepted: [⟨0.0, 1, A⟩,         a list with room for two rows
 //!  ⟨0.0, 2, B⟩]
-//! accepted: [+1⟨0.0,2,B⟩]         the same list in one row, with one entry left out
+//! accepted: [+1 more,⟨0.0,2,B⟩]   the same list in one row, with one entry left out
 //! ```
 
 use std::borrow::Cow;
 use std::ops::Range;
 
-use ratatui::style::Style;
-use ratatui::text::{Line, Span};
+use ratatui::style::{Style, Stylize};
+use ratatui::text::Line;
 
 use crate::engine::narration::VisibleField;
 use crate::engine::sim::ProcessField;
@@ -67,6 +67,7 @@ impl<'a> StyledField<'a> {
                 label,
                 width,
                 max_rows,
+                says_more: true,
             });
             let lines = lists.into_iter().find_map(ListFormatter::format);
             return lines.unwrap_or_else(|| vec![lists[0].single_entry_line()]);
@@ -93,7 +94,7 @@ impl<'a> StyledField<'a> {
             let texts = self.change_text().into_iter().chain([self.single_value().to_owned()]);
             return self.highlight(0, &first_fitting_text(texts, width));
         }
-        let list = ListFormatter { styled: self, label: "", width, max_rows: 1 };
+        let list = ListFormatter { styled: self, label: "", width, max_rows: 1, says_more: true };
         let line = list.format().and_then(|mut lines| lines.pop());
         line.unwrap_or_else(|| list.single_entry_line())
     }
@@ -127,15 +128,10 @@ impl<'a> StyledField<'a> {
             ProcessField::Log | ProcessField::Decisions => {
                 highlight_notation_as_chosen(text, style)
             }
-            // In `⟨1, Bob → Ann⟩`, only the arrow is reversed, so that the names keep their colors.
-            ProcessField::Proposals if is_reversed => {
-                let Some((old, new)) = text.split_once('→') else {
-                    return highlight_notation(text, style);
-                };
-                let mut line = highlight_notation(old, BOLD);
-                line.push_span(Span::styled("→", style));
-                line.extend(highlight_notation(new, BOLD));
-                line
+            // One election may replace several proposals, as in `⟨1, Bob → Ann⟩`. Reverse video would
+            // single out one of them, and hide the colors of its names.
+            ProcessField::Proposals if text.contains('→') => {
+                highlight_notation(text, BOLD).into_iter().map(Stylize::underlined).collect()
             }
             _ => highlight_notation(text, style),
         }
@@ -188,6 +184,8 @@ struct ListFormatter<'a> {
     label: &'a str,
     width: u16,
     max_rows: u16,
+    /// Whether a list without spaces still writes `+1 more` rather than `+1`.
+    says_more: bool,
 }
 
 /// The entries of a list that are shown, and how they are broken into lines.
@@ -201,6 +199,11 @@ struct ListLayout {
 impl ListFormatter<'_> {
     /// Returns `None` if the list is empty or not even one entry fits.
     fn format(self) -> Option<Vec<Line<'static>>> {
+        // `+1⟨2,A⟩` looks like a multiplier, so it is only for a list that could show no entry otherwise.
+        self.lines().or_else(|| Self { says_more: false, ..self }.lines())
+    }
+
+    fn lines(self) -> Option<Vec<Line<'static>>> {
         let values = &self.styled.field.values;
         let ListLayout { shown, spacing, line_breaks } = self.choose_entries()?;
         let mut lines = Vec::new();
@@ -300,6 +303,7 @@ impl ListFormatter<'_> {
         match (self.styled.field.omitted + shown.start, spacing) {
             (0, _) => format!("{label}["),
             (count, Spacing::Wide | Spacing::Narrow) => format!("{label}[+{count} more, "),
+            (count, Spacing::None) if self.says_more => format!("{label}[+{count} more,"),
             (count, Spacing::None) => format!("{label}[+{count}{}", self.gap_after_count()),
         }
     }
@@ -313,6 +317,7 @@ impl ListFormatter<'_> {
         match self.styled.field.values.len() - shown.end {
             _ if index + 1 < shown.end => ",".into(),
             0 => "]".into(),
+            count if self.says_more => format!(",+{count} more]").into(),
             count => format!("+{count}]").into(),
         }
     }
