@@ -113,6 +113,10 @@ impl<'a> MessageLayer<'a> {
     /// Returns the part of `room` that wires have to leave to the label of a delivered message.
     fn delivered_label_area(&self, spot: &LabelSpot<'_>, room: Rect) -> Rect {
         let (column, needed) = (spot.column, spot.area.intersection(room));
+        let Some([_, hub]) = column.own_box_and_hub(self.layout, spot.label.message.envelope)
+        else {
+            return needed;
+        };
         let center = middle(column.area);
         let before_next_wire = room.right().min(center + column.area.width - 1);
         if !spot.is_at_sender() {
@@ -125,8 +129,7 @@ impl<'a> MessageLayer<'a> {
         // flight would then have no port on the hub, or no way to the next column.
         let on_wire = MessageLabel { relies_on_wire: true, ..spot.label };
         let with_tag = needed.union(Rect { width: on_wire.compact_width_with_tag(), ..needed });
-        let boxes = column.own_box_and_hub(self.layout, spot.label.message.envelope);
-        let leaves_port = boxes.is_some_and(|[_, hub]| with_tag.right() + 2 < hub.right());
+        let leaves_port = with_tag.right() + 2 < hub.right();
         if leaves_port && with_tag.right() <= before_next_wire { with_tag } else { needed }
     }
 
