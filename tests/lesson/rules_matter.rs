@@ -44,7 +44,7 @@ fn command_reported_in_a_p1b_replaces_the_leaders_own_proposal() {
         ("preemption", "One election, several slots", "[(1, A), (2, D), (3, E)]"),
         ("preemption", "The code for adopted", "[(1, A), (2, D), (3, E)]"),
         ("safety", "Step 1: the overlap", "[(1, C)]"),
-        ("safety", "Step 4: the induction", "[(1, B)]"),
+        ("safety", "Step 3: how low can pmax go?", "[(1, B)]"),
         ("review", "The next leader", "[(1, D)]"),
         ("review", "Grade a proof", "[(1, B)]"),
         ("pseudocode-tour", "Leader: adopted", "[(1, A)]"),

@@ -52,6 +52,9 @@ fn assert_error_at(text: &str, offset: usize) -> String {
     error.to_string()
 }
 
+/// The start of a page on which ballot 7.0 has votes.
+const VOTE_IN_7: &str = r#"start: NewRun(setup: ["propose L0 1 A; elect L0 7.0; deliver all"])"#;
+
 #[test]
 fn corrupted_assertion_or_action_is_reported_at_its_position() {
     for text in [LESSON_TEMPLATE, &lesson_from_guide()] {
@@ -85,6 +88,9 @@ fn invalid_field_is_reported_at_its_position() {
         (page("start: ^NewRun(cluster: (acceptors: 0))"), "one acceptor"),
         (page(r#"start: NewRun(setup: [^"heal"])"#), "not partitioned"),
         (page(r#"related_questions: [^"Why?"]"#), "FAQ entry"),
+        (page(r#"proof: ^(m: "7.0")"#), "7.0 has none"),
+        (page(&format!(r#"{VOTE_IN_7}, proof: ^(m: "7.0", n: "0.1")"#)), "n to be above m"),
+        (page(&format!(r#"{VOTE_IN_7}, proof: ^(m: "7.0", n: "7.1")"#)), "`elect L1 7.1`"),
         (page(r#"explains: [^("Scout", "on p1a(b):")]"#), "a line of the pseudocode"),
         (page(r#"kind: Demo(stages: [(say: "", actions: [^"heal"])])"#), "not partitioned"),
         (page(r#"kind: Demo(stages: [(say: "", expect: [^"x"])])"#), "not an assertion"),

@@ -10,7 +10,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{HideableConcept, ViewOptions};
+use super::{HideableConcept, ProofBallots, ViewOptions};
 use crate::engine::protocol::{AcceptorId, AcceptorSet, CommandId, PValue, Replica, Slot};
 use crate::engine::sim::{History, State};
 
@@ -25,6 +25,35 @@ pub struct VoteGrid {
     pub shows_not_chosen_caption: bool,
     /// One row per pvalue that has a vote, highest ballot first.
     pub rows: Vec<PValueVoteRow>,
+    /// The parts of the safety proof, if the view names its ballots and m has proposed for this slot.
+    pub proof: Option<ProofMarks>,
+}
+
+/// The two majorities of the safety proof, as far as they have formed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ProofMarks {
+    /// The ballots m and n.
+    pub ballots: ProofBallots,
+    /// The acceptors that have ever promised n.
+    pub promised_n: AcceptorSet,
+    /// Those of them that have also voted in m.
+    pub overlap: AcceptorSet,
+}
+
+impl ProofMarks {
+    fn new(view: &ViewOptions, history: &History, slot: Slot) -> Option<Self> {
+        let ballots = view.proof?;
+        if !history.proposals_in_slot(slot).any(|pvalue| pvalue.ballot == ballots.m) {
+            return None;
+        }
+        let promised_n = ballots.n.map(|n| history.acceptors_that_promised(n)).unwrap_or_default();
+        let overlap = promised_n.filter(|id| {
+            history
+                .votes_in_slot(slot)
+                .any(|(pvalue, voters)| pvalue.ballot == ballots.m && voters.contains(id))
+        });
+        Some(Self { ballots, promised_n, overlap })
+    }
 }
 
 /// The votes for one pvalue.
@@ -98,6 +127,7 @@ impl VoteGrid {
             acceptors,
             shows_not_chosen_caption: shows_chosen && rows.iter().all(|row| !row.is_chosen),
             rows,
+            proof: ProofMarks::new(view, history, slot),
         }
     }
 

@@ -26,14 +26,15 @@ mod protocol_help;
 pub mod pseudocode;
 mod roles;
 mod step;
+mod variables;
 mod view_options;
 mod violation;
 
 pub use actions::describe_upcoming_action;
-pub use grids::{LogCell, LogGrid, PValueVoteRow, VoteGrid};
+pub use grids::{LogCell, LogGrid, PValueVoteRow, ProofMarks, VoteGrid};
 pub use milestone::Milestone;
 pub use step::{narrate_step, preview_action_narration, summarize_step};
-pub use view_options::{HideableConcept, ProcessGroup, ViewItem, ViewOptions};
+pub use view_options::{HideableConcept, ProcessGroup, ProofBallots, ViewItem, ViewOptions};
 pub use violation::{SafetyStatus, describe_violation};
 
 // Public only for the application and its tests.

@@ -7,7 +7,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use crate::engine::protocol::{
-    Cluster, CommandId, Invariant, MessageKind, ProcessId, ProtocolContext, StableField,
+    Ballot, Cluster, CommandId, Invariant, MessageKind, ProcessId, ProtocolContext, StableField,
 };
 use crate::engine::sim::{
     Action, Detail, Envelope, Machine, Notation, ParseNameError, ProcessField,
@@ -23,6 +23,18 @@ pub struct ViewOptions {
     /// Whether to color the names of commands. The text then has invisible
     /// [marks](Notation::COMMAND_MARKS) around each name, so that the screen can find it.
     pub colors_command_names: bool,
+    /// The ballots that the vote grid marks as m and n, if any.
+    pub proof: Option<ProofBallots>,
+}
+
+/// The two ballots of the safety proof: if m chooses a command, a higher n proposes no other.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ProofBallots {
+    /// The ballot whose votes count.
+    pub m: Ballot,
+    /// The higher ballot, whose promises count. `None` if only m is named.
+    pub n: Option<Ballot>,
 }
 
 impl Default for ViewOptions {
@@ -31,6 +43,7 @@ impl Default for ViewOptions {
             visible: ViewItem::default_view_items().collect(),
             hidden_messages: BTreeSet::new(),
             colors_command_names: false,
+            proof: None,
         }
     }
 }

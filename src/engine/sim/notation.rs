@@ -5,6 +5,8 @@ use std::fmt;
 use std::num::ParseIntError;
 use std::str::FromStr;
 
+use serde::de::{Deserialize, Deserializer, Error as _, Unexpected};
+
 use crate::engine::protocol::{
     AcceptorId, Ballot, ClientId, CommandId, Configuration, LeaderId, Message, Op, OpResult,
     PValue, ProcessId, ReplicaId, ServerId, SharedSet, Slot,
@@ -320,6 +322,15 @@ impl FromStr for ProcessId {
             Some('L') => text.parse().map(Self::Leader),
             _ => text.parse().map(Self::Acceptor),
         }
+    }
+}
+
+impl<'de> Deserialize<'de> for Ballot {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = String::deserialize(deserializer)?;
+        text.parse().map_err(|_| {
+            D::Error::invalid_value(Unexpected::Str(&text), &"a ballot such as \"0.1\"")
+        })
     }
 }
 

@@ -328,6 +328,7 @@ impl Lesson {
         ViewOptions {
             visible: shows.map_or(default.visible, |shows| shows.iter().copied().collect()),
             hidden_messages: page.hides.as_ref().unwrap_or(&self.hides).clone(),
+            proof: page.proof,
             ..default
         }
     }

@@ -10,8 +10,8 @@ use serde::{Deserialize, Deserializer};
 use super::error::{is_unprintable, quote_user_input, unknown_name_message};
 use super::markdown;
 use super::scenario::TimedLine;
-use crate::engine::narration::ViewItem;
 use crate::engine::narration::pseudocode::{CodeLine, Listing};
+use crate::engine::narration::{ProofBallots, ViewItem};
 use crate::engine::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::engine::sim::{ActionKind, PlotQuantity, Predicate};
 
@@ -72,6 +72,8 @@ pub struct Page {
     /// The panels that are drawn with the cluster, or in its place.
     #[serde(default)]
     pub panels: Vec<PagePanel>,
+    /// The ballots that the vote grid marks as the m and n of the safety proof.
+    pub proof: Option<ProofBallots>,
 
     /// Lists the page in the FAQ, with its title as the question.
     pub faq: Option<FaqListing>,
@@ -168,7 +170,8 @@ impl PagePanel {
     }
 }
 
-/// What [`PagePanel::Log`] shows of each replica, besides its proposals and decisions.
+/// What [`PagePanel::Log`] shows besides the proposals and decisions. Only the running replica
+/// with the lowest `slot_out` shows its counters and its window.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct SlotStripSpec {

@@ -21,7 +21,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("⟨0.1, 1, A⟩", "A pvalue: ballot 0.1, slot 1, command A."),
     ("0.1", "A ballot: round 0 of leader L1. Its votes keep L1's color."),
     ("filled title", "The leader in charge, or an acceptor at a leader's ballot."),
-    ("reverse video", "The value that the last step changed, or your selection."),
+    ("reverse video", "What just changed (or it's underlined), or your selection."),
     ("2▾ L1→A0 p2a", "Message 2, in flight on its way down. Pick it to deliver it."),
     ("p2a slots 6–9", "Four messages in one label. The oldest is delivered first."),
     ("filled message", "The next to be delivered, or the cause of a milestone."),
@@ -37,7 +37,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("CONFLICT  ≠", "The replica's log differs from another's in some slot."),
     ("✗ CRASHED", "Down. Its gray box shows what is on disk. ~ means slow."),
     ("A (A) A? -A-", "In the log: performed, behind a gap, only proposed, skipped."),
-    ("✓ · ✗", "In the vote grid: accepted, not accepted, promised not to."),
+    ("✓ · ✗ ●", "Vote grid: voted, didn't, promised not to, promised n."),
 ];
 
 /// The terms of the protocol, each with its meaning.

@@ -39,7 +39,7 @@ pub(super) fn slot_with_votes(input: &SceneInput<'_>) -> Option<Slot> {
         .find(|&slot| history.vote_grid(slot).is_some_and(|grid| !grid.rows.is_empty()))
 }
 
-/// Returns the grid of `slot`, if it has a vote and the view shows voting.
+/// Returns the grid of `slot`, if it has a vote and the view shows voting or the proof.
 fn nonempty_vote_grid(input: &SceneInput<'_>, slot: Slot) -> Option<VoteGrid> {
     let mut acceptors = input.run.world().cluster().acceptors();
     // A page that hides p2a is about phase 1, so it gets a grid only if the grid shows promises.
@@ -48,7 +48,8 @@ fn nonempty_vote_grid(input: &SceneInput<'_>, slot: Slot) -> Option<VoteGrid> {
     let shows_voting = is_about_votes
         && acceptors.any(|id| input.view.shows_field(id.into(), ProcessField::Accepted));
     let votes = RunHistory::new(input).vote_grid(slot)?;
-    (shows_voting && !votes.rows.is_empty()).then_some(votes)
+    let is_wanted = shows_voting || input.view.proof.is_some();
+    (is_wanted && !votes.rows.is_empty()).then_some(votes)
 }
 
 /// Returns a headline such as `slot 1: A is chosen`, for the task's slot or else the slot that was

@@ -11,6 +11,15 @@
 //! A row starts with its *label*, such as `R0` or `0.0 A`. The *tag* "chosen" may end a vote row. A
 //! `✗` means that the acceptor has not voted in that ballot, and has promised a higher one. A `✓?`
 //! is a vote that the user has supposed, in a question to which the model checker has said "No".
+//!
+//! For the safety proof, the grid marks ballots m and n, and the acceptors in both majorities:
+//!
+//! ```text
+//!         A0  A1  A2
+//! n 1.0    ·   ●   ●  promised
+//! m 0.1 A  ✓   ✓   ·  chosen
+//!              ↑      overlap
+//! ```
 
 use itertools::izip;
 use ratatui::buffer::Buffer;
@@ -19,8 +28,10 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::Widget;
 
-use crate::engine::narration::{HideableConcept, LogCell, LogGrid, PValueVoteRow, VoteGrid};
-use crate::engine::protocol::{AcceptorId, CommandId};
+use crate::engine::narration::{
+    HideableConcept, LogCell, LogGrid, PValueVoteRow, ProofMarks, VoteGrid,
+};
+use crate::engine::protocol::{AcceptorId, AcceptorSet, Ballot, CommandId};
 use crate::engine::wording::{comma_separated, truncate};
 use crate::tui::scene::RunHistory;
 use crate::tui::widgets::text::{
@@ -41,7 +52,9 @@ const MAX_VOTE_CELL_WIDTH: u16 = 4;
 /// Fits the vote grid's heading.
 const MIN_VOTE_GRID_WIDTH: u16 = 22;
 const TAG_WIDTH: u16 = " chosen".len() as u16;
-const IMPOSSIBLE_TAG: &str = " impossible ";
+const PROMISED_TAG: &str = "promised";
+/// Fits `m` or `n`, and a blank.
+const PROOF_MARGIN: u16 = 2;
 /// Precedes the first slot of a new configuration.
 const RECONFIGURATION_MARK: char = '▸';
 /// The heading and the row of acceptor names.
@@ -201,11 +214,13 @@ impl VoteGrid {
     /// Returns the minimum size that fits every ballot.
     pub(crate) fn min_size(&self) -> Size {
         let acceptors = self.acceptors.len() as u16;
-        let tag_width =
-            if self.has_supposed_votes() { display_width(IMPOSSIBLE_TAG) } else { TAG_WIDTH };
-        let width = self.label_width() + acceptors * MAX_VOTE_CELL_WIDTH + tag_width;
+        let tags =
+            self.rows.iter().filter_map(impossible_tag).chain(self.n().map(|_| PROMISED_TAG));
+        let tag_width = tags.map(display_width).fold(TAG_WIDTH, u16::max);
+        let width =
+            self.margin() + self.label_width() + acceptors * MAX_VOTE_CELL_WIDTH + tag_width;
         let footer_rows = u16::from(self.footer().is_some());
-        let height = VOTE_HEADER_ROWS + self.rows.len() as u16 + footer_rows;
+        let height = VOTE_HEADER_ROWS + self.rows.len() as u16 + self.proof_rows() + footer_rows;
         let footer_width = self.footer().map_or(0, display_width);
         Size::new(width.max(footer_width).max(MIN_VOTE_GRID_WIDTH), height)
     }
@@ -222,7 +237,26 @@ impl VoteGrid {
         }
     }
 
+    fn n(&self) -> Option<Ballot> {
+        self.proof?.ballots.n
+    }
+
+    const fn margin(&self) -> u16 {
+        if self.proof.is_some() { PROOF_MARGIN } else { 0 }
+    }
+
+    /// Returns the number of rows for n's promises and for the overlap.
+    fn proof_rows(&self) -> u16 {
+        let has_overlap = self.proof.is_some_and(|proof| proof.overlap.count() > 0);
+        u16::from(self.n().is_some()) + u16::from(has_overlap)
+    }
+
     pub(crate) fn lines(&self, size: Size) -> Vec<Line<'static>> {
+        let heading = heading_line(&format!("Slot {}: accepted by", self.slot), size.width);
+        let size = Size::new(
+            size.width.saturating_sub(self.margin()),
+            size.height.saturating_sub(self.proof_rows()),
+        );
         let acceptor_count = self.acceptors.len() as u16;
         let max_rows = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
         // A long command name may leave no room for the tag. The tag then goes below the rows or,
@@ -236,7 +270,7 @@ impl VoteGrid {
         let room_for_cells = size.width.saturating_sub(label_width + TAG_WIDTH - 1);
         let cell_width =
             (room_for_cells / acceptor_count).clamp(MIN_VOTE_CELL_WIDTH, MAX_VOTE_CELL_WIDTH);
-        let mut names = Line::from(" ".repeat(label_width.into()));
+        let mut names = Line::from(" ".repeat((self.margin() + label_width).into()));
         for acceptor in &self.acceptors {
             names.extend(centered_cell(&acceptor.to_string(), cell_width, PLAIN));
         }
@@ -253,19 +287,64 @@ impl VoteGrid {
             rows.truncate(kept_row_count);
         }
 
-        let title = format!("Slot {}: accepted by", self.slot);
-        let mut lines = vec![heading_line(&title, size.width), names];
+        let mut ballot_rows = Vec::new();
         for row in rows {
             let mut line = vote_row(row, &self.acceptors, label_width, cell_width);
-            if row.is_impossible {
-                line.push_span(Span::styled(IMPOSSIBLE_TAG, theme::REJECTION_FILL));
+            if let Some(tag) = impossible_tag(row) {
+                line.push_span(Span::styled(tag, theme::REJECTION_FILL));
             } else if row.is_chosen && !is_tag_below {
                 line.push_span(Span::styled("chosen", BOLD));
             }
-            lines.push(line);
+            ballot_rows.push((row.pvalue.ballot, line));
+        }
+        let mut lines = vec![heading, names];
+        match self.proof {
+            Some(proof) => {
+                lines.extend(self.with_proof(proof, ballot_rows, label_width, cell_width));
+            }
+            None => lines.extend(ballot_rows.into_iter().map(|(_, line)| line)),
         }
         lines.extend(self.chosen_footer().filter(|_| is_tag_below));
         lines.extend(footer.map(|text| Line::styled(text, DIM)));
+        lines
+    }
+
+    /// Adds n's promises to `rows` in ballot order, marks m and n, and points at their overlap.
+    fn with_proof(
+        &self,
+        ProofMarks { ballots, promised_n, overlap }: ProofMarks,
+        mut rows: Vec<(Ballot, Line<'static>)>,
+        label_width: u16,
+        cell_width: u16,
+    ) -> Vec<Line<'static>> {
+        let cells = |members: AcceptorSet, member, other| {
+            self.acceptors.iter().flat_map(move |&id| {
+                let (text, style) = if members.contains(id) { member } else { other };
+                centered_cell(text, cell_width, style)
+            })
+        };
+        if let Some(n) = ballots.n {
+            let mut line = highlight_notation(&n.to_string(), PLAIN);
+            pad_to_width(&mut line, label_width);
+            line.extend(cells(promised_n, ("●", theme::leader_fill(n.leader)), ("·", DIM)));
+            line.extend((promised_n.count() > 0).then(|| Span::styled(PROMISED_TAG, BOLD)));
+            rows.insert(rows.partition_point(|(ballot, _)| *ballot >= n), (n, line));
+        }
+        let mut lines = Vec::new();
+        for (ballot, mut line) in rows {
+            let name = match ballot {
+                _ if ballot == ballots.m => "m ",
+                _ if Some(ballot) == ballots.n => "n ",
+                _ => "  ",
+            };
+            line.spans.insert(0, Span::styled(name, BOLD));
+            lines.push(line);
+        }
+        if overlap.count() > 0 {
+            let mut line = Line::from(" ".repeat((PROOF_MARGIN + label_width).into()));
+            line.extend(cells(overlap, ("↑", BOLD), ("", PLAIN)));
+            lines.push(line + Span::styled("overlap", BOLD));
+        }
         lines
     }
 
@@ -281,6 +360,12 @@ impl VoteGrid {
         let widest = self.rows.iter().map(|row| display_width(&row.label)).max();
         (widest.unwrap_or(0) + 1).clamp(MIN_VOTE_LABEL_WIDTH, MAX_VOTE_LABEL_WIDTH)
     }
+}
+
+/// Returns the tag of a row whose supposed votes can't be cast. Its real votes are not to blame.
+fn impossible_tag(row: &PValueVoteRow) -> Option<&'static str> {
+    let has_real_vote = row.accepted_by.contains(&true);
+    row.is_impossible.then_some(if has_real_vote { " ✓? is impossible " } else { " impossible " })
 }
 
 fn vote_row(

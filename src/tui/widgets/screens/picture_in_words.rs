@@ -10,7 +10,7 @@
 
 use itertools::{Itertools, chain, izip};
 
-use crate::engine::narration::{PValueVoteRow, VisibleField, VoteGrid, join_with_and};
+use crate::engine::narration::{PValueVoteRow, ProofMarks, VisibleField, VoteGrid, join_with_and};
 use crate::engine::sim::{Detail, Envelope, Machine, Notation, ProcessField};
 use crate::tui::scene::picture::{
     ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, NodeView,
@@ -137,7 +137,20 @@ pub(super) fn describe_votes(grid: &VoteGrid) -> Vec<String> {
     let rows = grid.rows.iter().map(|row| describe_vote_row(row, grid));
     let caption =
         grid.shows_not_chosen_caption.then(|| format!("Nothing is chosen in slot {}.", grid.slot));
-    rows.chain(caption).collect()
+    rows.chain(caption).chain(grid.proof.into_iter().flat_map(describe_proof)).collect()
+}
+
+fn describe_proof(ProofMarks { ballots, promised_n, overlap }: ProofMarks) -> Vec<String> {
+    let mut sentences = vec![format!("Ballot m is {}.", ballots.m)];
+    sentences.extend(ballots.n.map(|n| format!("Ballot n is {n}.")));
+    if promised_n.count() > 0 {
+        sentences.push(format!("{} promised n.", join_with_and(promised_n.iter())));
+    }
+    if overlap.count() > 0 {
+        sentences
+            .push(format!("Overlap: {} voted in m and promised n.", join_with_and(overlap.iter())));
+    }
+    sentences
 }
 
 fn describe_vote_row(row: &PValueVoteRow, grid: &VoteGrid) -> String {
@@ -158,7 +171,7 @@ fn describe_vote_row(row: &PValueVoteRow, grid: &VoteGrid) -> String {
     let mut text =
         format!("Slot {}, ballot {ballot}: {command} is accepted by {voters}.", grid.slot);
     if row.is_impossible {
-        text += " That is impossible.";
+        text += " What is supposed there is impossible.";
     } else if row.is_chosen {
         text += " It is chosen.";
     }
