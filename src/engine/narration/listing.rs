@@ -10,7 +10,6 @@ use crate::engine::protocol::{
     Ballot, CommandId, ProtocolContext, ProtocolOptions, QuorumTally, Slot,
 };
 use crate::engine::sim::Step;
-use crate::engine::wording::comma_separated;
 
 /// The pseudocode of one role or timer.
 #[derive(Debug)]
@@ -81,8 +80,8 @@ pub(super) use listing;
 /// The values that an executed line compared or assigned.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ValueAnnotation {
-    /// The values as text. A comparison shows their actual order: if the test `b' = b`
-    /// fails, this might be `0.1 > 0.0`.
+    /// The values as text. A comparison shows what is true: if the test `b' = b` fails, this
+    /// might be `0.1 ≠ 0.0`.
     pub values: String,
     /// Whether the line's condition held, or `None` if the values are not a condition.
     pub holds: Option<bool>,
@@ -184,7 +183,10 @@ impl<'a> PseudocodeTrace<'a> {
             BallotOperator::Greater => left > right,
             BallotOperator::AtLeast => left >= right,
         };
-        let symbol = order_symbol(left.cmp(&right));
+        let symbol = match (operator, holds) {
+            (BallotOperator::Equal, false) => '≠',
+            _ => order_symbol(left.cmp(&right)),
+        };
         let [left, right] = [left, right].map(format_ballot_num);
         self.record_condition(line, holds, format!("{left} {symbol} {right}"));
     }
@@ -203,11 +205,13 @@ impl<'a> PseudocodeTrace<'a> {
     /// Records `line`, whose condition is `|waitfor| < n/2`, or `n - |waitfor| >= quorum` if the
     /// quorum is not a majority.
     pub(super) fn record_quorum_condition(&mut self, line: &'static CodeLine, quorum: QuorumTally) {
-        let waitfor = format!("waitfor = {{{}}}", comma_separated(quorum.waitfor().iter()));
-        let values = if quorum.needs_bare_majority() {
-            waitfor
+        let (waitfor, members) = (quorum.waitfor().count(), quorum.members().count());
+        let is_default_text = line.text(&self.context.options) == line.text;
+        let values = if is_default_text && quorum.needs_bare_majority() {
+            format!("{waitfor} {} {members}/2", order_symbol((2 * waitfor).cmp(&members)))
         } else {
-            format!("{waitfor}, quorum = {}", quorum.size())
+            let symbol = order_symbol(quorum.replies().count().cmp(&quorum.size()));
+            format!("{members} - {waitfor} {symbol} {}", quorum.size())
         };
         self.record_condition(line, quorum.is_reached(), values);
     }

@@ -2,6 +2,7 @@
 //! works out which lines a step executed.
 
 use std::collections::BTreeMap;
+use std::ptr;
 
 use itertools::Itertools;
 
@@ -10,6 +11,8 @@ pub use super::listing::{CodeLine, Listing, ValueAnnotation};
 use super::listing::{PseudocodeTrace, header, line, listing};
 use super::roles::replica::caches_results;
 use super::roles::{acceptor, client, commander, leader, replica, scout};
+pub use super::variables::{CodeOwner, Thread};
+use super::variables::{parameters, variables_before};
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{HandlerBranch, MessageKind, OnLowerP2b, ProcessId, Slot};
 use crate::engine::sim::{Action, Event, ProcessRef, Step};
@@ -119,6 +122,8 @@ pub struct ExecutedLine {
     pub text: &'static str,
     /// Whether the line opens a handler or function.
     pub is_header: bool,
+    /// The part of the process that the line belongs to.
+    pub thread: Thread,
     /// What the step does with the line.
     pub status: LineStatus,
     /// Distinct values that the line compared or assigned. In a loop, only the first few are kept.
@@ -141,45 +146,76 @@ pub enum LineStatus {
 /// Returns the lines that `step` executed, in the order in which their handlers began. If a bug
 /// changed the step, the lines also say what correct Paxos would have done.
 pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
-    let mut lines = lines_of_entered_handlers(view, step);
+    let mut lines = executed_handlers(view, step);
     lines.retain(|line| line.status != LineStatus::Skipped || !line.annotations.is_empty());
     lines
 }
 
-/// Like [`executed_lines`], but includes the lines that each handler skipped, and annotates the
-/// first line with the delivered message.
-pub fn executed_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
-    annotate_with_message(view, step, lines_of_entered_handlers(view, step))
+/// The code that one owner runs in a step.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OwnerCode {
+    /// Whose code it is.
+    pub owner: CodeOwner,
+    /// The owner's variables before the step, such as `ballot_num = 0.1`, if it has any to show.
+    pub variables_before: Option<String>,
+    /// The lines of its handlers. The first is annotated with its parameters.
+    pub lines: Vec<ExecutedLine>,
 }
 
-/// Returns the first handler that `step` is going to run, without revealing which lines will run.
-pub fn upcoming_handler(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
-    let lines = lines_of_entered_handlers(view, step);
-    let first = lines.chunk_by(|_, next| !next.is_header).next();
-    let pending = first.into_iter().flatten().map(|line| ExecutedLine {
-        status: LineStatus::Pending,
-        annotations: Vec::new(),
-        ..*line
-    });
-    annotate_with_message(view, step, pending.collect())
-}
-
-fn annotate_with_message(
-    view: &ViewOptions,
-    step: &Step,
-    mut lines: Vec<ExecutedLine>,
-) -> Vec<ExecutedLine> {
-    if let (Some(header), Action::Deliver(envelope)) = (lines.first_mut(), &step.action) {
-        let message = view.message_notation(&envelope.message);
-        let values = format!("{message} from {}", envelope.from);
-        let annotation = ValueAnnotation { values, holds: None };
-        header.annotations.insert(0, annotation);
+impl OwnerCode {
+    /// Returns the code of the first owner that acts in `step`, or `None` if no code runs. If a
+    /// scout reports to its leader within the step, the leader's code is left out.
+    pub fn executed(view: &ViewOptions, step: &Step) -> Option<Self> {
+        Self::new(view, step, executed_handlers(view, step))
     }
-    lines
+
+    /// Returns the first handler that `step` is going to run, without revealing which lines will
+    /// run. Returns `None` if no code is going to run.
+    pub fn upcoming(view: &ViewOptions, step: &Step) -> Option<Self> {
+        let lines = executed_handlers(view, step);
+        let first = lines.chunk_by(|_, next| !next.is_header).next()?;
+        let pending = first.iter().map(|line| ExecutedLine {
+            status: LineStatus::Pending,
+            annotations: Vec::new(),
+            ..*line
+        });
+        Self::new(view, step, pending.collect())
+    }
+
+    fn new(view: &ViewOptions, step: &Step, mut lines: Vec<ExecutedLine>) -> Option<Self> {
+        let header = lines.first_mut()?;
+        let owner = CodeOwner { process: acting_process(step)?, thread: header.thread };
+        if let Action::Deliver(envelope) = &step.action {
+            let values = parameters(view, envelope);
+            header.annotations.insert(0, ValueAnnotation { values, holds: None });
+        }
+        lines.retain(|line| line.thread == owner.thread);
+        Some(Self { owner, variables_before: variables_before(view, step, owner), lines })
+    }
 }
 
-/// Returns every line of the handlers that `step` entered, including the lines that it skipped.
-fn lines_of_entered_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
+fn acting_process(step: &Step) -> Option<ProcessId> {
+    let executing = step.events.iter().find_map(|event| match *event {
+        Event::Executed { process, .. } => Some(process),
+        _ => None,
+    });
+    // A retransmission records no branches.
+    executing.or_else(|| step.action.involved_processes().next())
+}
+
+fn thread_of(line: &CodeLine) -> Thread {
+    let is_in = |listing: &Listing| listing.lines.iter().any(|&other| ptr::eq(other, line));
+    if is_in(&scout::LISTING) {
+        Thread::Scout
+    } else if is_in(&commander::LISTING) {
+        Thread::Commander
+    } else {
+        Thread::Main
+    }
+}
+
+/// Like [`executed_lines`], but includes the lines that each handler skipped.
+pub fn executed_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let context = step.before.world.context();
     let actual_trace = trace_step(view, step);
     let mut trace_with_bug_notes = actual_trace.clone();
@@ -212,6 +248,7 @@ fn lines_of_entered_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLin
         ExecutedLine {
             text: line.text(&context.options),
             is_header: line.is_header,
+            thread: thread_of(line),
             status,
             annotations: trace_with_bug_notes.distinct_annotations(line),
         }

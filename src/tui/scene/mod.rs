@@ -48,7 +48,7 @@ use story::Story;
 pub use story::suggested_message;
 pub use votes::vote_grid;
 
-use crate::engine::narration::pseudocode::ExecutedLine;
+use crate::engine::narration::pseudocode::OwnerCode;
 use crate::engine::narration::{SafetyStatus, VoteGrid};
 use crate::engine::sim::{Action, Progress};
 use crate::engine::syntax::SlotStripSpec;
@@ -60,8 +60,10 @@ pub struct Scene<'a> {
     pub picture: ClusterPicture<'a>,
     /// What takes the middle of the screen.
     pub main_content: MainContent<'a>,
-    /// The pseudocode panel, if the page has one. It is empty while no handler is running.
-    pub code: Option<Vec<ExecutedLine>>,
+    /// The code in the page's panel, or `None` if there is no such panel or no handler is running.
+    pub code: Option<OwnerCode>,
+    /// Whether the page has a panel for code. It keeps its rows during a step that runs no code.
+    pub has_code_panel: bool,
     /// The replicas' logs, if a lesson's page draws them above the main content.
     pub slot_strip: Option<SlotStripSpec>,
     /// Where a lesson's text goes, or `None` if no rows are reserved for text.

@@ -58,6 +58,8 @@ pub struct ClusterPicture<'a> {
     pub is_free_play: bool,
     /// Whether the page has a question or a task, whose reader has to see what the messages say.
     pub is_on_exercise_page: bool,
+    /// Whether each row of boxes says what its role is for, as in a new sandbox.
+    pub explains_roles: bool,
     /// Whether the picture tries to show everything, such as the clients' operations. For lack of
     /// room, it may then leave out minor fields and the clients' boxes.
     pub shows_details: bool,

@@ -14,7 +14,7 @@ use super::status_lines::{interactive_status_lines, page_status_lines};
 use super::story::Story;
 use super::votes::{chosen_headline, slot_with_votes, vote_grid};
 use super::{NarrationStyle, Scene, TextPlacement};
-use crate::engine::narration::pseudocode::{ExecutedLine, executed_handlers, upcoming_handler};
+use crate::engine::narration::pseudocode::OwnerCode;
 use crate::engine::narration::{HideableConcept, SafetyStatus, ViewOptions};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, Detail, Notation, ProcessField, Progress, Step};
@@ -81,6 +81,7 @@ impl<'a> Scene<'a> {
         Self {
             main_content: scene.main_content,
             code: scene.code.clone(),
+            has_code_panel: scene.has_code_panel,
             slot_strip: scene.slot_strip,
             ..Self::new(input, history, scene.story.for_figure(is_question))
         }
@@ -131,6 +132,7 @@ impl<'a> Scene<'a> {
             picture: picture(input, &story),
             main_content: main_content(input),
             code: None,
+            has_code_panel: false,
             slot_strip: None,
             text_placement: None,
             grows_with_terminal: false,
@@ -158,7 +160,8 @@ impl<'a> Scene<'a> {
         for panel in &frame.panels {
             match *panel {
                 PagePanel::Code => {
-                    self.code = Some(self.handler_code(last_step_if_reported(input)));
+                    self.has_code_panel = true;
+                    self.code = self.handler_code(last_step_if_reported(input));
                 }
                 PagePanel::Log(spec) => self.slot_strip = Some(spec),
                 // These replace the cluster: see `MainContent::SequenceOrCosts`.
@@ -184,21 +187,17 @@ impl<'a> Scene<'a> {
 
     /// Returns `true` if a page draws pseudocode or the replicas' logs around the main content.
     pub const fn has_code_or_log_panel(&self) -> bool {
-        self.code.is_some() || self.slot_strip.is_some()
+        self.has_code_panel || self.slot_strip.is_some()
     }
 
     /// Returns the pseudocode that `step` ran or, without a step, the handler that runs next.
-    fn handler_code(&self, step: Option<&Step>) -> Vec<ExecutedLine> {
+    fn handler_code(&self, step: Option<&Step>) -> Option<OwnerCode> {
         let view = &self.history.view.with_colored_command_names();
         if let Some(step) = step {
-            return executed_handlers(view, step);
+            return OwnerCode::executed(view, step);
         }
-        if let Some(action) = self.next_action
-            && let Ok(next_step) = self.history.run.state().step(action.clone())
-        {
-            return upcoming_handler(view, &next_step);
-        }
-        Vec::new()
+        let next_step = self.history.run.state().step(self.next_action?.clone()).ok()?;
+        OwnerCode::upcoming(view, &next_step)
     }
 }
 
@@ -225,6 +224,9 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         motion: input.motion,
         has_selection: input.selection.is_some(),
         is_on_exercise_page: false,
+        explains_roles: story.is_free_play
+            && matches!(input.screen, ScreenKind::FreePlay(None))
+            && input.run.step_number() == 0,
         is_free_play: story.is_free_play,
         shows_details: view.shows_concept(HideableConcept::SandboxDetails),
         pictures_of_all_page_steps: Vec::new(),

@@ -3,11 +3,11 @@
 //!
 //! ```text
 //! slot      1       2       3                  the log panel
-//! R0        A       ·       ·
+//! R0    │   A   │   ·   │   ·   │
 //! ╭ Acceptor A0 ────── 0.0 ╮                   the main content
 //! ╰────────────────────────╯
-//! ▌ on p1a(b):                                 the code panel: the handlers that ran
-//! ▌   if b > ballot_num: ballot_num := b
+//! ┌ Code of A0 ────────────┐                   the code panel: the handlers that ran
+//! ▌ on p1a(b):   │ b = 0.0 │
 //! ```
 
 use ratatui::buffer::Buffer;
@@ -19,7 +19,8 @@ use ratatui::widgets::Widget;
 use super::charts::grids::log_grid;
 use super::charts::slot_strip::SlotStrip;
 use super::charts::throughput_plot::ThroughputPlot;
-use super::panel::{TimedRunMetrics, code_rows_by_handler, draw_sequence_and_costs};
+use super::code_panel::CodePanel;
+use super::panel::{TimedRunMetrics, draw_sequence_and_costs};
 use super::text::{draw_lines, first_fitting_text};
 use super::theme::BOLD;
 use super::{ClickAreas, cluster};
@@ -27,7 +28,7 @@ use crate::lesson::TimedPart;
 use crate::tui::scene::{MainContent, Scene};
 
 /// Even shorter code gets this many rows if they are free, so that the boxes above it stay put.
-const RESERVED_CODE_ROWS: u16 = 9;
+const RESERVED_CODE_ROWS: u16 = 12;
 /// The rows that are kept for the messages between the boxes. The code takes them only if its first
 /// handler would not fit otherwise.
 const RESERVED_MESSAGE_ROWS: u16 = 2;
@@ -36,7 +37,7 @@ const MAX_PANEL_WIDTH: u16 = 90;
 /// The panels that a page draws with the cluster, as far as they fit in an area.
 pub(super) struct CodeAndLogPanels {
     log: Vec<Line<'static>>,
-    code: Vec<Line<'static>>,
+    code: Option<CodePanel>,
     /// The areas of the log, the main content and the code.
     areas: [Rect; 3],
     /// Whether the log, the boxes and the first handler all fit without being cut off.
@@ -48,24 +49,16 @@ impl CodeAndLogPanels {
     /// handlers.
     pub(super) fn new(scene: &Scene<'_>, area: Rect) -> Self {
         let width = area.width.saturating_sub(2).min(MAX_PANEL_WIDTH);
-        let log = |spec| SlotStrip::new(&scene.history, spec, width).lines();
-        let log = scene.slot_strip.map(log).unwrap_or_default();
+        let free_rows = rows_left_by_boxes(scene, area);
+        let log = log_lines(scene, width, free_rows.unwrap_or(0));
         let log_rows = log.len() as u16;
-        let room_for_code =
-            rows_left_by_boxes(scene, area).and_then(|rows| rows.checked_sub(log_rows));
+        let room_for_code = free_rows.and_then(|rows| rows.checked_sub(log_rows));
 
         let spare_rows = room_for_code.unwrap_or(0).saturating_sub(RESERVED_MESSAGE_ROWS);
         let reserved_code_rows =
-            scene.code.as_ref().map_or(0, |_| RESERVED_CODE_ROWS.min(spare_rows));
-        let handlers = scene.code.iter().flat_map(|code| code_rows_by_handler(code, width));
-        let mut code = Vec::new();
-        for handler in handlers {
-            if !code.is_empty() && code.len() + handler.len() > reserved_code_rows.into() {
-                break;
-            }
-            code.extend(handler);
-        }
-        let code_rows = reserved_code_rows.max(code.len() as u16);
+            if scene.has_code_panel { RESERVED_CODE_ROWS.min(spare_rows) } else { 0 };
+        let code = scene.code.as_ref().map(|code| CodePanel::new(code, width, reserved_code_rows));
+        let code_rows = reserved_code_rows.max(code.as_ref().map_or(0, CodePanel::height));
 
         let rows = Layout::vertical([Length(log_rows), Fill(1), Length(code_rows)]);
         let [above, middle, below] = rows.areas(area);
@@ -81,17 +74,25 @@ impl CodeAndLogPanels {
     /// Returns the rows that the panels need together with a cluster that fits in `size`.
     pub(super) fn height_with_boxes(scene: &Scene<'_>, size: Size) -> u16 {
         let box_rows = size.height - rows_left_by_boxes(scene, size.into()).unwrap_or(0);
-        box_rows + RESERVED_MESSAGE_ROWS + Self::lines(scene, size.width).len() as u16
+        let tightest = Self::new(scene, Rect::new(0, 0, size.width, box_rows));
+        let code_rows = tightest.code.as_ref().map_or(0, CodePanel::height);
+        box_rows + RESERVED_MESSAGE_ROWS + tightest.log.len() as u16 + code_rows
     }
+}
 
-    /// Returns the lines of the log and the code, for a screen that can be of any height.
-    pub(super) fn lines(scene: &Scene<'_>, width: u16) -> Vec<Line<'static>> {
-        const ENOUGH_ROWS: u16 = 200;
-        if !scene.has_code_or_log_panel() {
-            return Vec::new();
-        }
-        let panels = Self::new(scene, Rect::new(0, 0, width, ENOUGH_ROWS));
-        [panels.log, panels.code].concat()
+/// Returns the page's log, if any, with blank rows between its parts if `free_rows` can spare them.
+/// In free play they can't, because any number of messages may need them.
+fn log_lines(scene: &Scene<'_>, width: u16, free_rows: u16) -> Vec<Line<'static>> {
+    let Some(spec) = scene.slot_strip else {
+        return Vec::new();
+    };
+    let parts = SlotStrip::new(&scene.history, spec, width).parts();
+    let spaced = parts.join(&Line::default());
+    let has_room = spaced.len() as u16 + RESERVED_MESSAGE_ROWS <= free_rows;
+    if has_room && !scene.picture.is_free_play && !scene.has_code_panel {
+        spaced
+    } else {
+        parts.concat()
     }
 }
 
@@ -124,7 +125,9 @@ pub(super) fn draw(
     let [above, middle, below] = panels.areas;
     draw_lines(panels.log, above, buf);
     draw_without_code_or_log(scene, middle, buf, clicks);
-    draw_lines(panels.code, below, buf);
+    if let Some(code) = panels.code {
+        code.render(below, buf);
+    }
     panels.all_fit
 }
 

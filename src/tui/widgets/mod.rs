@@ -6,6 +6,7 @@
 
 mod charts;
 mod cluster;
+mod code_panel;
 mod figures;
 mod header;
 mod help;

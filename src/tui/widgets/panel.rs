@@ -258,7 +258,7 @@ fn step_summary_lines(
 }
 
 /// Separates a line of code from the values that it ran with: `if b > ballot_num │ yes: 0.0 > 0`.
-const VALUE_SEPARATOR: &str = " │ ";
+pub(super) const VALUE_SEPARATOR: &str = " │ ";
 const MAX_VALUES_PER_LINE: usize = 8;
 /// The rest of a line that wraps is indented by this many columns more than its start.
 const CONTINUATION_INDENT: usize = 4;
@@ -272,25 +272,7 @@ fn executed_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static
         return vec![Line::styled("This step ran no protocol code.", DIM)];
     }
     let column = value_column(&code);
-    code.iter().flat_map(|line| annotated_code_rows(line, column, width, DIM)).collect()
-}
-
-/// Returns the rows of each handler in `code`, with a bar beside the lines that ran.
-pub(super) fn code_rows_by_handler(code: &[ExecutedLine], width: u16) -> Vec<Vec<Line<'static>>> {
-    let column = value_column(code);
-    let rows_of = |line: &ExecutedLine| {
-        let bar = match line.status {
-            LineStatus::Ran => "▌ ",
-            LineStatus::ConditionFalse | LineStatus::Skipped | LineStatus::Pending => "  ",
-        };
-        let mut rows = annotated_code_rows(line, column, width.saturating_sub(2), BOLD);
-        for row in &mut rows {
-            row.spans.insert(0, Span::styled(bar, HEALTHY));
-        }
-        rows
-    };
-    let handlers = code.chunk_by(|_, next| !next.is_header);
-    handlers.map(|handler| handler.iter().flat_map(rows_of).collect()).collect()
+    code.iter().flat_map(|line| annotated_code_rows(line, column, width)).collect()
 }
 
 /// Returns the lines that just ran, followed by the pseudocode of every role.
@@ -314,15 +296,13 @@ fn value_column(code: &[ExecutedLine]) -> u16 {
     with_values.map(|line| display_width(line.text)).max().unwrap_or(0)
 }
 
-/// Returns the rows of `line`, followed by its values starting at `column`. If the values don't fit
-/// there, they start right after the code, or else on a new row.
-fn annotated_code_rows(
-    line: &ExecutedLine,
-    column: u16,
-    width: u16,
-    value_style: Style,
-) -> Vec<Line<'static>> {
-    let indent = " ".repeat(line.text.len() - line.text.trim_start().len() + CONTINUATION_INDENT);
+fn continuation_indent(line: &ExecutedLine) -> String {
+    " ".repeat(line.text.len() - line.text.trim_start().len() + CONTINUATION_INDENT)
+}
+
+/// Returns the rows of `line` without its values. What didn't run is dim.
+pub(super) fn code_rows(line: &ExecutedLine, width: u16) -> Vec<Line<'static>> {
+    let indent = continuation_indent(line);
     let rows =
         wrap_with_hanging_indent(&with_no_break_spaces_in_brackets(line.text), width, &indent);
     let mut is_past_condition = false;
@@ -338,7 +318,13 @@ fn annotated_code_rows(
         LineStatus::Ran | LineStatus::Pending if line.is_header => Span::styled(row, BOLD).into(),
         LineStatus::Ran | LineStatus::Pending => Line::from(row),
     };
-    let mut rows: Vec<Line<'static>> = rows.into_iter().map(styled).collect();
+    rows.into_iter().map(styled).collect()
+}
+
+/// Returns the rows of `line`, followed by its values starting at `column`. If the values don't fit
+/// there, they start right after the code, or else on a new row.
+fn annotated_code_rows(line: &ExecutedLine, column: u16, width: u16) -> Vec<Line<'static>> {
+    let (mut rows, indent) = (code_rows(line, width), continuation_indent(line));
     let values = line.annotations.iter().take(MAX_VALUES_PER_LINE).join("; ");
     if values.is_empty() {
         return rows;
@@ -353,16 +339,16 @@ fn annotated_code_rows(
     if let Some(row) = rows.last_mut() {
         pad_to_width(row, column);
         row.push_span(Span::styled(VALUE_SEPARATOR, DIM));
-        row.extend(highlight_notation(&values, value_style));
+        row.extend(highlight_notation(&values, DIM));
     }
     rows
 }
 
 /// Keeps a tuple such as `⟨b, s, c⟩` from being wrapped.
-fn with_no_break_spaces_in_brackets(code: &str) -> String {
+pub(super) fn with_no_break_spaces_in_brackets(code: &str) -> String {
     let mut depth = 0;
     let chars = code.chars().map(|char| {
-        depth += i32::from("(⟨".contains(char)) - i32::from(")⟩".contains(char));
+        depth += i32::from("(⟨{[".contains(char)) - i32::from(")⟩}]".contains(char));
         if char == ' ' && depth > 0 { '\u{a0}' } else { char }
     });
     chars.collect()

@@ -1,13 +1,16 @@
 //! Checks the pseudocode and the tallies of random steps against the state before and after them.
 
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
 use paxoscope::engine::narration::pseudocode::{
-    ExecutedLine, LISTINGS, LineStatus, Listing, executed_handlers, executed_lines,
+    ExecutedLine, LISTINGS, LineStatus, Listing, OwnerCode, executed_handlers, executed_lines,
 };
 use paxoscope::engine::narration::{ReplyStatus, Tally};
 use paxoscope::engine::protocol::{
-    CommanderBranch, HandlerBranch, MessageKind, ProcessId, ScoutBranch,
+    Ballot, CommanderBranch, HandlerBranch, Message, MessageKind, ProcessId, ScoutBranch,
 };
-use paxoscope::engine::sim::{Action, Step};
+use paxoscope::engine::sim::{Action, Envelope, Step, World};
 use paxoscope::engine::syntax::format_action;
 
 use super::random_runs::STEPS;
@@ -207,4 +210,102 @@ fn tally_keeps_a_vote_that_has_overtaken_its_acceptors_rejection() {
     let leader = &step.after.world.leaders()[0].state;
     let tally = Tally::new(&default_view(), &step.after, Some(&step), leader).unwrap();
     assert_eq!(tally.remaining_text().as_deref(), Some("1 to go"));
+}
+
+fn ballot_text(ballot: Option<Ballot>) -> String {
+    ballot.map_or_else(|| "0".to_owned(), |ballot| ballot.to_string())
+}
+
+/// Returns the values in `world` of the names that the receiver of `envelope` uses to handle it.
+fn values_in(world: &World, envelope: &Envelope) -> BTreeMap<&'static str, String> {
+    let Envelope { from, to, message } = envelope;
+    let mut values =
+        BTreeMap::from([("a", from.to_string()), ("b'", ballot_text(message.ballot()))]);
+    values.insert("b", ballot_text(message.request_ballot().or(message.ballot())));
+    values.extend(message.slot().map(|slot| ("s", slot.to_string())));
+    values.extend(message.command().map(|command| ("c", command.to_string())));
+    match *to {
+        ProcessId::Client(_) => {}
+        ProcessId::Replica(id) => {
+            let replica = &world.replica(id).unwrap().state;
+            values.insert("slot_in", replica.slot_in.to_string());
+            values.insert("slot_out", replica.slot_out.to_string());
+            values.insert("requests", format!("[{}]", replica.requests.iter().join(", ")));
+        }
+        ProcessId::Leader(id) => {
+            let leader = &world.leader(id).unwrap().state;
+            values.insert("ballot_num", leader.ballot_num.to_string());
+            values.insert("active", leader.active.to_string());
+            let waitfor = match message {
+                Message::P1b { request, .. } => {
+                    leader.scouts.get(request).map(|scout| scout.waitfor)
+                }
+                Message::P2b { request, .. } => {
+                    leader.commanders.get(request).map(|commander| commander.waitfor)
+                }
+                _ => None,
+            };
+            values.extend(waitfor.map(|set| ("waitfor", format!("{{{}}}", set.iter().join(", ")))));
+        }
+        ProcessId::Acceptor(id) => {
+            values.insert("ballot_num", ballot_text(world.acceptor(id).unwrap().state.ballot_num));
+        }
+    }
+    values
+}
+
+#[test]
+fn values_beside_the_code_match_the_states_before_and_after_the_step() {
+    let mut checked = BTreeSet::new();
+    for step in STEPS.iter() {
+        let (Action::Deliver(envelope), Some(code)) =
+            (&step.action, OwnerCode::executed(&default_view(), step))
+        else {
+            continue;
+        };
+        assert_eq!(code.owner.process, envelope.to);
+        // A bug may hand a reply to the scout or commander of another ballot. The other values must
+        // then be those of the ballot that the frame names.
+        let mut envelope = envelope.clone();
+        let named = code
+            .variables_before
+            .as_ref()
+            .and_then(|text| text.strip_prefix("b = ")?.split(',').next()?.parse().ok());
+        match (&mut envelope.message, named.filter(|_| step.replay_without_bugs().is_some())) {
+            (Message::P1b { request, .. }, Some(ballot)) => *request = ballot,
+            (Message::P2b { request, .. }, Some(ballot)) => request.ballot = ballot,
+            _ => {}
+        }
+        let [before, after] =
+            [&step.before, &step.after].map(|state| values_in(&state.world, &envelope));
+        let mut check = |text: &str, prefix: String, value: &str, when| {
+            if let Some((_, rest)) = format!(", {text},").split_once(&format!(", {prefix}")) {
+                assert!(rest.starts_with(&format!("{value},")), "{prefix}{value}: {code:#?}");
+                checked.insert((prefix, when));
+            }
+        };
+        let mut notes =
+            code.lines.iter().flat_map(|line| &line.annotations).map(|note| &note.values);
+        let inputs = notes.next().into_iter().chain(&code.variables_before).join(", ");
+        for (name, value) in &before {
+            check(&inputs, format!("{name} = "), value, "before");
+        }
+        let results = notes.filter(|text| !text.starts_with("without the bug"));
+        for (text, (name, value)) in results.cartesian_product(&after) {
+            check(text, format!("{name} = "), value, "after");
+            if let Some(old) = before.get(name) {
+                check(text, format!("{name}: "), &format!("{old} → {value}"), "both");
+            }
+        }
+    }
+    for (prefix, when) in [
+        ("b' = ", "before"),
+        ("waitfor = ", "before"),
+        ("waitfor = ", "after"),
+        ("ballot_num: ", "both"),
+        ("slot_out: ", "both"),
+        ("slot_in: ", "both"),
+    ] {
+        assert!(checked.contains(&(prefix.to_owned(), when)), "{prefix}{when}: {checked:?}");
+    }
 }

@@ -22,18 +22,18 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
         }
         Bug::RestampVotes => ("send p1b", "1.0, 1 pvalue"),
         Bug::AdoptLower => ("if b > ballot_num", "no: 0.0 < 0.1"),
-        Bug::AcceptLower => ("if b = ballot_num", "no: 0.0 < 0.1"),
-        Bug::AcceptNoRaise => ("if b = ballot_num", "no: 0.1 > 0.0"),
+        Bug::AcceptLower => ("if b = ballot_num", "no: 0.0 ≠ 0.1"),
+        Bug::AcceptNoRaise => ("if b = ballot_num", "no: 0.1 ≠ 0.0"),
         Bug::KeepFirstAccepted => ("on p2a", "the bug skips this line"),
         Bug::ScoutQuorum1 | Bug::CommanderQuorum1 | Bug::OldQuorumSize | Bug::HalfQuorum => {
-            ("if |waitfor|", "no: waitfor = {A")
+            ("if |waitfor|", "no: ")
         }
         Bug::CountDuplicates => {
-            ("if |waitfor|", "yes: waitfor = {A2}; without the bug, no: waitfor = {A0, A2}")
+            ("waitfor -= a", "waitfor = {A2}; without the bug, waitfor = {A0, A2}")
         }
-        Bug::RejectionIsVote => ("if b' = b", "no: 0 < 0.0"),
-        Bug::StaleP1b => ("if b' = b", "no: 0.1 < 1.0"),
-        Bug::StaleP2b => ("if b' = b", "yes: 1.0 = 1.0; without the bug, no: 1.0 > 0.0"),
+        Bug::RejectionIsVote => ("if b' = b", "no: 0 ≠ 0.0"),
+        Bug::StaleP1b => ("if b' = b", "no: 0.1 ≠ 1.0"),
+        Bug::StaleP2b => ("if b' = b", "yes: 1.0 = 1.0; without the bug, no: 1.0 ≠ 0.0"),
         Bug::PmaxFirst => ("send adopted", "1 pvalue; without the bug, 2 pvalues"),
         Bug::IgnorePvalues | Bug::PreferOwnProposal => {
             ("pmax", "without the bug, slot 1: B → A from 0.0")

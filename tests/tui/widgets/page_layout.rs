@@ -126,7 +126,7 @@ fn code_panel_leaves_a_false_condition_unmarked_and_aligns_the_values() {
     let line = |text| screen.lines().find(|line| line.contains(text)).unwrap();
     assert!(!line("if c was performed").contains('▌'), "{screen}");
     assert!(line("if c is not pending").contains('▌'), "{screen}");
-    let column = |text| line(text).chars().position(|symbol| symbol == '│').unwrap();
+    let column = |text| line(text).chars().skip(2).position(|symbol| symbol == '│').unwrap();
     for text in ["if c was performed", "if c is not pending", "c := pop"] {
         assert_eq!(column(text), column("on request(c)"), "{screen}");
     }

@@ -10,6 +10,7 @@ use paxoscope::tui::widgets::{self, Overflow, STANDARD_SCREEN_SIZE};
 use crate::common::random_run::Schedule;
 use crate::common::screen::Tui;
 use crate::scaled_case_count;
+use crate::tui::fixtures::{DrawnScreen, for_each_lesson_frame, sandbox};
 
 const LATE_P1A: &str = r#"Page(
     title: "T", shows: ["leaders.ballot_num", "A0.ballot_num"], panels: [code],
@@ -37,7 +38,10 @@ fn strip_page(details: &str, rest: &str) -> Tui {
 #[test]
 fn open_question_shows_the_handler_but_not_its_outcome() {
     let mut tui = Tui::pages(LATE_P1A);
-    tui.shows("if b > ballot_num").shows("p1a(0.0) from L0");
+    tui.shows("if b > ballot_num")
+        .shows("b = 0.0")
+        .shows("Code of A0")
+        .shows("before: ballot_num = 0.1");
     tui.does_not_show("▌").does_not_show("no:");
     tui.press("2").does_not_show("no:");
     tui.press("1").shows("▌").shows("no: 0.0 < 0.1");
@@ -64,7 +68,7 @@ fn code_and_picture_are_about_the_same_message() {
                 .any(|message| message.prominence == Prominence::Highlighted
                     && message.envelope != subject.envelope)
         );
-        assert_eq!(scene.code.unwrap()[0].status == LineStatus::Ran, has_run);
+        assert_eq!(scene.code.unwrap().lines[0].status == LineStatus::Ran, has_run);
     }
 }
 
@@ -114,9 +118,9 @@ fn no_line_of_code_that_must_have_run_is_shown_as_skipped() {
 #[test]
 fn strip_explains_only_the_marks_that_it_uses() {
     let mut tui = strip_page("", "");
-    tui.shows("░░ = gap").shows("(B) = behind a gap");
+    tui.shows("│   gap   │").shows("(B) = behind a gap");
     tui.shows("-A- = skipped").does_not_show("proposed");
-    tui.does_not_show("window").does_not_show("slot_out");
+    tui.does_not_show("WINDOW").does_not_show("slot_out");
     let mut detailed = strip_page("counters: true, window: true, acceptors: true", "");
     insta::assert_snapshot!(detailed.resize(80, 24).text());
 }
@@ -183,4 +187,73 @@ fn plain_output_lists_the_messages_of_a_diagram_even_if_the_last_step_is_hidden(
     );
     let text = tui.description();
     assert!(text.contains("L0 to A0, A1 and A2: p1a(0.0)"), "{text}");
+}
+
+#[test]
+fn code_of_a_scout_that_wins_leaves_out_its_leaders_code() {
+    let mut tui = Tui::pages(
+        r#"Page(title: "T", say: "S", shows: ["L0.ballot_num"], panels: [code],
+        setup: ["elect L0; phase1 L0 A0; deliver L0>A1"], kind: Demo(actions: ["deliver A1>L0"]))"#,
+    );
+    tui.shows("Code of L0's scout").shows("before: b = 0.0, waitfor = {A1, A2}, n = 3");
+    tui.shows("│ waitfor = {A2}").shows("│ yes: 1 < 3/2");
+    assert_eq!(tui.scene().code.unwrap().lines.iter().filter(|line| line.is_header).count(), 1);
+}
+
+#[test]
+fn only_the_replica_that_is_furthest_behind_shows_its_window_and_counters() {
+    let tui = strip_page("counters: true, window: true", "");
+    for text in [tui.text(), tui.description()] {
+        assert_eq!(text.matches("WINDOW").count(), 1, "{text}");
+        assert!(text.contains("R0's") && !text.contains("R1's"), "{text}");
+    }
+    assert!(tui.description().contains("R0, slot 1: a gap"));
+}
+
+#[test]
+fn overlap_of_m_and_n_appears_with_the_promises() {
+    let mut tui = Tui::pages(
+        r#"Page(title: "T", shows: ["chosen", "acceptors.accepted"], proof: (m: "0.0", n: "0.1"),
+        setup: ["propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1; elect L1"],
+        hides_last_step: true,
+        kind: Question(ask: "Q", right: (text: "R", why: "W"), wrong: [(text: "X", why: "W")], position: 1,
+        actions: ["phase1 L1 A1 A2"]))"#,
+    );
+    tui.press("2").shows("n 0.1    ·   ·   ·").does_not_show("promised").does_not_show("overlap");
+    assert!(!tui.description().contains("promised n"));
+    tui.press("1").shows("n 0.1    ·   ●   ●  promised").shows("m 0.0 A  ✓   ✓   ·  chosen");
+    tui.shows("     ↑      overlap");
+    assert!(tui.description().contains("Overlap: A1 voted in m"));
+}
+
+#[test]
+fn figures_of_the_lessons_leave_the_boxes_their_room_and_are_spoken_without_frames() {
+    for_each_lesson_frame(|tui| {
+        let proof = tui.frame().page_spec().proof;
+        if proof.is_none() && !tui.scene().has_code_or_log_panel() {
+            return;
+        }
+        let (screen, description) = (DrawnScreen::of(tui), tui.description());
+        assert!(screen.nodes().all(|(_, area)| area.height > 1), "{screen}");
+        assert!(!description.contains(['│', '─', '▌', '↑']), "{description}");
+        if let Some(proof) = proof {
+            tui.shows(&format!("m {} ", proof.m));
+        }
+    });
+}
+
+#[test]
+fn new_sandbox_says_what_each_role_is_for_until_its_first_step() {
+    let mut tui = sandbox();
+    tui.shows("Replicas perform").shows("Leaders put").shows("Acceptors vote");
+    tui.press("space").does_not_show("Replicas perform");
+}
+
+#[test]
+fn real_votes_are_not_called_impossible_with_a_supposed_one() {
+    let mut tui = sandbox();
+    tui.apply(
+        "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1; elect L1; deliver L1>A2",
+    );
+    tui.enter(":", "reach A2 0.0 A").shows("✓? is impossible");
 }

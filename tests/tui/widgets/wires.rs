@@ -61,6 +61,10 @@ impl Tracer {
         let mut trees: Vec<Tree> = Vec::new();
         // A horizontal line alone is the rule of a heading.
         for start in self.screen.lane_cells(&[EXITS[0].1, EXITS[1].1].concat()) {
+            // Above the first box, a page may draw its strip of slots.
+            if self.boxes.iter().all(|(_, area)| start.y < area.y) {
+                continue;
+            }
             let is_traced = trees.iter().any(|tree| tree.cells.contains(&start));
             if !is_traced && self.box_at(start).is_none() && self.label_at(start).is_none() {
                 let mut tree = Tree::default();

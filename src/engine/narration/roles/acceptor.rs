@@ -192,6 +192,10 @@ pub(crate) fn trace_branch(
         AcceptorBranch::P1aAdopt { ballot } | AcceptorBranch::P1aReject { ballot } => {
             trace.record_lines(&[&ON_P1A]);
             trace.record_ballot_comparison(&P1A_CHECK, ballot, BallotOperator::Greater, ballot_num);
+            if matches!(branch, AcceptorBranch::P1aAdopt { .. }) && ballot_num != Some(ballot) {
+                let old = format_ballot_num(ballot_num);
+                trace.record_with_values(&P1A_CHECK, format!("ballot_num: {old} → {ballot}"));
+            }
             trace.record_with_values(&SEND_P1B, format_sent_reply(trace));
         }
         AcceptorBranch::P2aAccept { pvalue } | AcceptorBranch::P2aReject { pvalue } => {
@@ -201,6 +205,12 @@ pub(crate) fn trace_branch(
             };
             trace.record_lines(&[&ON_P2A]);
             trace.record_ballot_comparison(&P2A_CHECK, pvalue.ballot, operator, ballot_num);
+            if matches!(branch, AcceptorBranch::P2aAccept { .. })
+                && !before.accepted.contains(&pvalue)
+            {
+                let vote = trace.view.pvalue_notation(pvalue);
+                trace.record_with_values(&P2A_CHECK, format!("adds {vote}"));
+            }
             trace.record_with_values(&SEND_P2B, format_sent_reply(trace));
         }
         AcceptorBranch::PValueDiscarded { .. } => trace.record_lines(&[&DISCARD_PVALUES]),

@@ -6,6 +6,7 @@ use crate::engine::narration::description::{
 };
 use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::narration::phrases::{format_n_more, spell_number};
+use crate::engine::narration::variables::format_waitfor;
 use crate::engine::protocol::{
     Ballot, CommanderBranch, Leader, OnLowerP2b, PValue, Phase, QuorumTally,
 };
@@ -133,7 +134,8 @@ pub(crate) fn trace_branch(
         CommanderBranch::P2bCounted { pvalue, waitfor } => {
             let (ballot, configuration) = (pvalue.ballot, before.commanders[&pvalue].configuration);
             let quorum = trace.context.quorum(Phase::Two, configuration);
-            trace.record_lines(&[&ON_P2B, &COUNT_VOTE]);
+            trace.record_lines(&[&ON_P2B]);
+            trace.record_with_values(&COUNT_VOTE, format_waitfor(waitfor));
             trace.record_ballot_comparison(
                 &VOTE_CHECK,
                 acceptor_ballot,

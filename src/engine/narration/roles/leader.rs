@@ -757,10 +757,11 @@ pub(crate) fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: &Leader, bra
             trace.record_lines(&[&START_ELECTION, &START_SCOUT]);
             trace.record_with_values(&NEXT_BALLOT, values);
         }
-        LeaderBranch::ProposeNew { slot, .. } => {
+        LeaderBranch::ProposeNew { slot, command, .. } => {
             let active = before.active;
             trace_propose_check(trace, before, slot);
-            trace.record_lines(&[&RECORD_PROPOSAL]);
+            let name = trace.view.command_name(command);
+            trace.record_with_values(&RECORD_PROPOSAL, format!("slot {slot} := {name}"));
             trace.record_condition(&ACTIVE_CHECK, active, format!("active = {active}"));
         }
         LeaderBranch::ProposeSlotTaken { slot, .. } => trace_propose_check(trace, before, slot),

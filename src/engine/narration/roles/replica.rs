@@ -362,9 +362,21 @@ pub(crate) fn trace_branch(
             trace.record_condition(&ANSWER_READ, true, values);
         }
         ReplicaBranch::Propose { slot, command } => {
-            trace.record_lines(&[&PROPOSE, &WINDOW_CHECK, &SEND_PROPOSAL, &NEXT_SLOT_IN]);
+            trace.record_lines(&[&PROPOSE, &SEND_PROPOSAL]);
+            let values = format!("{slot} < {} + {}", after.slot_out, trace.context.options.window);
+            trace.record_condition(&WINDOW_CHECK, true, values);
+            trace.record_with_values(
+                &NEXT_SLOT_IN,
+                format!("slot_in: {} → {}", before.slot_in, after.slot_in),
+            );
             trace_slot_passed_over(trace, before, after);
             trace.record_condition(&UNDECIDED_CHECK, true, trace.format_slot_entry(slot, None));
+            // A page rarely has room for the body of `propose()`, so its call shows the result too.
+            for call in [&QUEUE_REQUEST, &CALL_PROPOSE] {
+                if trace.first_execution_index(call).is_some() {
+                    trace.record_with_values(call, format!("{} for slot {slot}", name(command)));
+                }
+            }
             trace.record_with_values(&ASSIGN_SLOT, format!("slot {slot} := {}", name(command)));
         }
         ReplicaBranch::WindowFull { .. } => {
@@ -386,7 +398,8 @@ pub(crate) fn trace_branch(
             trace.record_condition(&DECISION_CHECK, false, trace.format_slot_entry(slot, known));
         }
         ReplicaBranch::ProposalDisplaced { slot, proposed } => {
-            trace.record_lines(&[&PERFORM_LOOP, &REQUEUE]);
+            trace.record_lines(&[&PERFORM_LOOP]);
+            trace.record_with_values(&REQUEUE, format!("requests gains {}", name(proposed)));
             trace_displaced_check(trace, slot, proposed, after.decisions[&slot]);
         }
         ReplicaBranch::Perform { slot, command } => {
@@ -488,7 +501,11 @@ fn trace_perform_call(
         }
         Some(_) => trace.record_lines(&[&DISPLACED_CHECK]),
     }
-    trace.record_lines(&[&CALL_PERFORM, &PERFORM, &NEXT_SLOT_OUT]);
+    trace.record_with_values(
+        &CALL_PERFORM,
+        format!("slot_out: {} → {}", before.slot_out, after.slot_out),
+    );
+    trace.record_lines(&[&PERFORM, &NEXT_SLOT_OUT]);
     let earlier = after.earlier_slot_deciding(slot, command);
     let name = trace.view.command_name(command);
     let values = earlier.map_or(format!("{name} is new"), |slot| format!("in slot {slot}"));

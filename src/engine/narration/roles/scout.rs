@@ -6,6 +6,7 @@ use crate::engine::narration::description::{
 };
 use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::narration::phrases::{format_n_more, spell_number};
+use crate::engine::narration::variables::format_waitfor;
 use crate::engine::protocol::{
     AcceptorId, Ballot, Leader, Message, Phase, QuorumTally, ScoutBranch,
 };
@@ -118,7 +119,8 @@ pub(crate) fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: &Leader, bra
         ScoutBranch::P1bCounted { ballot, waitfor } => {
             let configuration = before.scouts[&ballot].configuration;
             let quorum = trace.context.quorum(Phase::One, configuration);
-            trace.record_lines(&[&ON_P1B, &COUNT_PROMISE]);
+            trace.record_lines(&[&ON_P1B]);
+            trace.record_with_values(&COUNT_PROMISE, format_waitfor(waitfor));
             trace.record_ballot_comparison(
                 &PROMISE_CHECK,
                 acceptor_ballot,

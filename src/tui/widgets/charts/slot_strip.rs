@@ -1,34 +1,34 @@
 //! The log as a lesson's page draws it: a *strip* of slots for each replica.
 //!
 //! ```text
-//! slot      1       2       3       4
-//! chosen    A       B       ·       ·
-//! R0    [░░░░░░░   (B)      ·   ]   ·            the replica's row
-//!        out,in                                  its counters, slot_out and slot_in
-//!        └──────A0 A1 A2───────┘                 the acceptors of those slots
-//! ░░ = gap,  (B) = behind a gap,  [ ] = window
+//! slot       1         2         3
+//! chosen     A         B         ·
+//!       ┌─ R0's WINDOW = 2 ─┐
+//! R0    │ gap: A? │   (B)   │    ·    │        a replica's row
+//!        ↑slot_out           ↑slot_in          its counters
+//!        └────A0 A1 A2─────┘                   the acceptors of those slots
+//! Key:   A? = proposed,  (B) = behind a gap
 //! ```
 //!
 //! The *window* is the slots for which the replica may propose. A *gap* is an undecided slot before
-//! a decided slot.
+//! a decided slot. Only the replica that is furthest behind shows its window and counters.
 
 use std::ops::Range;
 
 use itertools::{Itertools, chain};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
-use unicode_width::UnicodeWidthStr;
 
 use super::grids::{LOG_LABEL_WIDTH, chosen_cell_span, log_cell_span, log_row};
-use crate::engine::narration::{HideableConcept, LogCell, LogGrid};
+use crate::engine::narration::{HideableConcept, LogCell, LogGrid, join_with_and};
 use crate::engine::protocol::{AcceptorId, Configuration, Replica, Slot};
 use crate::engine::syntax::SlotStripSpec;
-use crate::engine::wording::{comma_separated, truncate};
+use crate::engine::wording::comma_separated;
 use crate::tui::scene::RunHistory;
 use crate::tui::widgets::text::{first_fitting_text, highlight_notation, pad_to_width, wrap_line};
-use crate::tui::widgets::theme::{self, BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
+use crate::tui::widgets::theme::{self, BOLD, DIM, FAULT, PLAIN};
 
-/// Fits `slot_out`, or three acceptors, and a blank.
+/// Fits `↑slot_out`, or three acceptors, and a blank.
 const MAX_CELL_WIDTH: u16 = 10;
 /// Fits `(A)` and a blank.
 const MIN_CELL_WIDTH: u16 = 4;
@@ -48,8 +48,7 @@ impl<'a> SlotStrip<'a> {
     pub(crate) fn new(history: &'a RunHistory<'a>, spec: SlotStripSpec, width: u16) -> Self {
         let first_slot = history.world().context().options.first_slot;
         let last = last_slot_to_show(history, spec).max(first_slot);
-        // The last column is for the bracket that ends a window.
-        let room = width.saturating_sub(LOG_LABEL_WIDTH + 1).max(MAX_CELL_WIDTH);
+        let room = width.saturating_sub(LOG_LABEL_WIDTH).max(MAX_CELL_WIDTH);
         let wanted_slot_count = u16::try_from(last.0 - first_slot.0 + 1).unwrap_or(u16::MAX);
         let slot_count = wanted_slot_count.clamp(room / MAX_CELL_WIDTH, room / MIN_CELL_WIDTH);
         let first_shown_slot = Slot((last.0 + 1).saturating_sub(slot_count.into()));
@@ -66,35 +65,57 @@ impl<'a> SlotStrip<'a> {
         }
     }
 
-    /// Returns the rows, and then a legend of the symbols that they use.
-    pub(crate) fn lines(&self) -> Vec<Line<'static>> {
+    /// Returns the rows in groups: one for each replica, and a legend of the symbols in use. The
+    /// first group starts with the slots' numbers.
+    pub(crate) fn parts(&self) -> Vec<Vec<Line<'static>>> {
         let numbers = self.grid.slots.iter().map(|slot| Span::raw(slot.to_string()));
-        let mut lines = vec![self.row("slot", numbers), self.chosen_row()];
-        let mut legend = Vec::new();
+        let mut rows = vec![self.row("slot", numbers), self.chosen_row()];
+        let mut parts = Vec::new();
         for (node, cells) in self.history.world().replicas().iter().zip(&self.grid.rows) {
             let replica = &node.state;
-            let detail_rows = chain(
-                self.spec.counters.then(|| self.counter_row(replica)),
-                self.spec.acceptors.then(|| self.acceptor_row(replica)),
-            );
+            let spec = self.spec_for(replica);
             if node.up {
-                lines.push(self.replica_row(replica, cells, &mut legend));
-                lines.extend(detail_rows);
+                rows.extend(spec.window.then(|| self.window_row(replica)));
+                rows.push(self.replica_row(replica, cells));
+                rows.extend(spec.counters.then(|| self.counter_row(replica)));
+                rows.extend(spec.acceptors.then(|| self.acceptor_row(replica)));
             } else {
                 let mut name = Line::styled(replica.id.to_string(), FAULT);
                 pad_to_width(&mut name, LOG_LABEL_WIDTH);
-                lines.push(name + Span::raw("crashed"));
-                lines.extend(detail_rows.map(|_| Line::default()));
+                rows.push(name + Span::raw("crashed"));
+                rows.extend(spec.acceptors.then(Line::default));
             }
+            parts.push(std::mem::take(&mut rows));
         }
-        legend.extend(self.spec.window.then(|| ("[ ]".to_owned(), "window")));
-        let legend = legend
-            .into_iter()
+        parts.push(self.legend());
+        parts
+    }
+
+    /// Returns what to show of `replica`.
+    fn spec_for(&self, replica: &Replica) -> SlotStripSpec {
+        let running = self.history.world().replicas().iter().filter(|node| node.up);
+        let furthest_behind = running.min_by_key(|node| node.state.slot_out);
+        if furthest_behind.is_some_and(|node| node.state.id == replica.id) {
+            self.spec
+        } else {
+            SlotStripSpec { window: false, counters: false, ..self.spec }
+        }
+    }
+
+    fn legend(&self) -> Vec<Line<'static>> {
+        let rows = self.history.world().replicas().iter().zip(&self.grid.rows);
+        let cells = rows.filter(|(node, _)| node.up).flat_map(|(_, cells)| cells);
+        let entries = cells
+            .filter_map(|&cell| {
+                Some((log_cell_span(self.history, cell, self.cell_width), cell.legend_text()?))
+            })
             .unique_by(|&(_, meaning)| meaning)
             .map(|(symbol, meaning)| format!("{symbol} = {meaning}").replace(' ', "\u{a0}"))
             .join(",  ");
-        lines.extend(wrap_line(&Line::styled(legend, DIM), self.width));
-        lines
+        if entries.is_empty() {
+            return vec![Line::default()];
+        }
+        wrap_line(&Span::styled(format!("Key:   {entries}"), DIM).into(), self.width)
     }
 
     fn row(
@@ -118,56 +139,62 @@ impl<'a> SlotStrip<'a> {
         )
     }
 
-    /// Returns the `cells` of `replica`, and adds the symbols that need explaining to `legend`.
-    fn replica_row(
-        &self,
-        replica: &Replica,
-        cells: &[LogCell],
-        legend: &mut Vec<(String, &'static str)>,
-    ) -> Line<'static> {
-        let window = self.spec.window.then(|| window_of(self.history, replica));
-        let bracket = |slot| match &window {
-            Some(window) if slot == window.start => Span::styled("[", BOLD),
-            Some(window) if slot == window.end => Span::styled("]", BOLD),
-            Some(_) | None => Span::raw(" "),
+    /// Returns the bracket over the window of `replica`. An end that is out of view has no corner.
+    fn window_row(&self, replica: &Replica) -> Line<'static> {
+        let (window, slots) = (window_of(self.history, replica), &self.grid.slots);
+        let slots_before = slots.iter().filter(|slot| **slot < window.start).count() as u16;
+        let slots_within = slots.iter().filter(|slot| window.contains(slot)).count() as u16;
+        let Some(width) = (slots_within * self.cell_width).checked_sub(1) else {
+            return Line::default();
         };
+        let size = self.history.world().context().options.window;
+        let wordings = [
+            format!(" {}'s WINDOW = {size} ", replica.id),
+            format!("WINDOW = {size}"),
+            "WINDOW".to_owned(),
+            String::new(),
+        ];
+        let label = first_fitting_text(wordings, width);
+        let left = if slots.contains(&window.start) { '┌' } else { '─' };
+        let right = if slots.contains(&Slot(window.end.0 - 1)) { '┐' } else { '─' };
+        let mut line = Line::default();
+        pad_to_width(&mut line, LOG_LABEL_WIDTH - 1 + slots_before * self.cell_width);
+        line + Span::styled(format!("{left}{label:─^0$}{right}", width.into()), BOLD)
+    }
+
+    fn replica_row(&self, replica: &Replica, cells: &[LogCell]) -> Line<'static> {
+        let (divider, width) = (Span::styled("│", DIM), self.cell_width - 1);
         let mut line = Line::from(Span::styled(replica.id.to_string(), BOLD));
         pad_to_width(&mut line, LOG_LABEL_WIDTH - 1);
         for (&slot, &cell) in self.grid.slots.iter().zip(cells) {
-            let mut span = if cell == LogCell::Empty && is_gap(replica, slot) {
-                Span::raw("")
-            } else {
-                log_cell_span(self.history, cell, self.cell_width)
+            let span = log_cell_span(self.history, cell, self.cell_width);
+            let (text, style) = match (cell, is_gap(replica, slot)) {
+                (LogCell::Empty, true) => ("gap".to_owned(), FAULT.patch(BOLD)),
+                (_, true) => {
+                    let wordings =
+                        [format!("gap: {span}"), format!("gap:{span}"), span.to_string()];
+                    (first_fitting_text(wordings, width), FAULT.patch(BOLD))
+                }
+                (LogCell::Decided(command), false) => {
+                    (span.to_string(), theme::command_colors(command).as_text())
+                }
+                (_, false) => (span.to_string(), span.style),
             };
-            legend.extend(cell.legend_text().map(|meaning| (span.to_string(), meaning)));
-            let text = truncate(&span.content, self.cell_width - 1);
-            let width = usize::from(self.cell_width - 1);
-            if is_gap(replica, slot) {
-                legend.push(("░░".to_owned(), "gap"));
-                let text = if text.is_empty() || text.width() + 4 > width {
-                    text
-                } else {
-                    format!(" {text} ")
-                };
-                span = Span::styled(format!("{text:░^width$}"), FAULT.patch(BOLD));
-            } else if window.as_ref().is_some_and(|window| window.contains(&slot)) {
-                span = Span::styled(format!("{text:^width$}"), NEUTRAL_FILL);
-            } else {
-                span.content = format!("{text:^width$}").into();
-            }
-            line.extend([bracket(slot), span]);
+            line.extend([
+                divider.clone(),
+                Span::styled(format!("{text:^0$}", width.into()), style),
+            ]);
         }
-        line.extend(self.grid.slots.last().map(|last| bracket(last.next())));
-        line
+        line + divider
     }
 
     /// Returns `slot_out` and `slot_in` below their slots, and the requests that wait for a slot.
     fn counter_row(&self, replica: &Replica) -> Line<'static> {
         let name = |slot: &Slot| {
             let names: &[&str] = match (*slot == replica.slot_out, *slot == replica.slot_in) {
-                (true, true) => &["out = in", "out,in", "both", "o,i"],
-                (true, false) => &["slot_out", "out"],
-                (false, true) => &["slot_in", "in"],
+                (true, true) => &["↑out = in", "↑out,in", "↑both", "o,i"],
+                (true, false) => &["↑slot_out", "↑out", "out"],
+                (false, true) => &["↑slot_in", "↑in"],
                 (false, false) => &[""],
             };
             let names = names.iter().map(|&name| name.to_owned());
@@ -187,16 +214,13 @@ impl<'a> SlotStrip<'a> {
         line
     }
 
-    /// Returns the acceptors that `replica` expects to decide each slot. The row ends with the
-    /// window, because the replica can't know the acceptors of later slots.
+    /// Returns the acceptors that `replica` expects to decide each slot.
     fn acceptor_row(&self, replica: &Replica) -> Line<'static> {
         let context = self.history.world().context();
-        let window = window_of(self.history, replica);
-        let known_slots = self.grid.slots.iter().filter(|slot| **slot < window.end);
-        let configurations =
-            known_slots.filter_map(|&slot| replica.configuration_of(context, slot));
         let mut line = self.row("", std::iter::empty());
-        for (count, configuration) in configurations.dedup_with_count() {
+        for (count, configuration) in
+            self.configurations(replica).map(|(_, configuration)| configuration).dedup_with_count()
+        {
             let width = self.cell_width * count as u16 - 1;
             let members = context.acceptors_of(configuration);
             let names = members.iter().join(" ");
@@ -209,6 +233,87 @@ impl<'a> SlotStrip<'a> {
         }
         line
     }
+
+    /// Returns the configuration of each slot up to the end of the window, because `replica` can't
+    /// know the acceptors of later slots.
+    fn configurations(&self, replica: &Replica) -> impl Iterator<Item = (Slot, Configuration)> {
+        let (context, end) = (self.history.world().context(), window_of(self.history, replica).end);
+        let known_slots = self.grid.slots.iter().filter(move |slot| **slot < end);
+        known_slots.filter_map(move |&slot| Some((slot, replica.configuration_of(context, slot)?)))
+    }
+}
+
+/// The strip in words, for a screen reader.
+impl SlotStrip<'_> {
+    pub(crate) fn sentences(&self) -> Vec<String> {
+        let mut sentences = Vec::new();
+        if self.history.view.shows_concept(HideableConcept::Chosen) {
+            let chosen = self
+                .grid
+                .slots
+                .iter()
+                .zip(&self.grid.chosen)
+                .filter(|(_, commands)| !commands.is_empty());
+            sentences.extend(chosen.map(|(slot, commands)| {
+                format!("Chosen for slot {slot}: {}.", join_with_and(commands))
+            }));
+        }
+        for (node, cells) in self.history.world().replicas().iter().zip(&self.grid.rows) {
+            let replica = &node.state;
+            if !node.up {
+                sentences.push(format!("{} has crashed.", replica.id));
+                continue;
+            }
+            let slots = self.grid.slots.iter().zip(cells);
+            sentences.extend(slots.filter_map(|(&slot, &cell)| describe_cell(replica, slot, cell)));
+            sentences.extend(self.describe_details(replica));
+        }
+        sentences
+    }
+
+    fn describe_details(&self, replica: &Replica) -> Vec<String> {
+        let Replica { id, slot_in, slot_out, requests, .. } = replica;
+        let (spec, context) = (self.spec_for(replica), self.history.world().context());
+        let mut sentences = Vec::new();
+        if spec.window {
+            let (size, last) = (context.options.window, window_of(self.history, replica).end.0 - 1);
+            sentences.push(format!(
+                "WINDOW is {size}. {id}'s window is from slot {slot_out} to slot {last}."
+            ));
+        }
+        if spec.counters {
+            let requests =
+                if requests.is_empty() { "none".to_owned() } else { join_with_and(requests) };
+            sentences.push(format!(
+                "{id}: slot_out {slot_out}, slot_in {slot_in}, requests: {requests}."
+            ));
+        }
+        if spec.acceptors {
+            for (configuration, group) in
+                &self.configurations(replica).chunk_by(|(_, configuration)| *configuration)
+            {
+                let slots = join_with_and(group.map(|(slot, _)| format!("slot {slot}")));
+                let acceptors = join_with_and(context.acceptors_of(configuration).iter());
+                sentences.push(format!("For {slots}, {id} names the acceptors {acceptors}."));
+            }
+        }
+        sentences
+    }
+}
+
+/// Returns a sentence such as `R0, slot 1: a gap, A proposed.`, or `None` for an unused slot.
+fn describe_cell(replica: &Replica, slot: Slot, cell: LogCell) -> Option<String> {
+    let state = match (cell, is_gap(replica, slot)) {
+        (LogCell::Empty, false) => return None,
+        (LogCell::Empty, true) => "a gap".to_owned(),
+        (LogCell::Proposed(command), true) => format!("a gap, {command} proposed"),
+        (LogCell::Proposed(command), false) => format!("{command} proposed"),
+        (LogCell::Decided(command), _) => format!("{command} decided, behind a gap"),
+        (LogCell::ToPerformAgain(command), _) => format!("{command} to be performed again"),
+        (LogCell::Performed(command), _) => format!("{command} performed"),
+        (LogCell::Skipped(command), _) => format!("{command} skipped"),
+    };
+    Some(format!("{}, slot {slot}: {state}.", replica.id))
 }
 
 fn configuration_style(configuration: Configuration) -> Style {

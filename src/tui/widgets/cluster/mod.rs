@@ -58,6 +58,7 @@ use super::text::{
     display_width, first_fitting_text, format_seconds, heading_line, highlight_notation,
 };
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, NEUTRAL_FILL, PLAIN, SUCCESS_FILL, rounded_block};
+use crate::engine::narration::ProcessGroup;
 use crate::engine::protocol::{OpResult, QuorumTally};
 use crate::engine::sim::{Machine, Notation};
 use crate::engine::wording::truncate;
@@ -98,7 +99,29 @@ fn draw_boxes(layout: &ClusterLayout<'_>, buf: &mut Buffer, clicks: &mut ClickAr
     }
     draw_partition_walls(layout, buf);
     draw_caption_row(layout, buf);
+    if layout.picture.explains_roles && layout.picture.messages.is_empty() {
+        draw_role_captions(layout, buf);
+    }
     MessageLayer::new(layout).draw(buf, clicks);
+}
+
+/// Says what each role is for, in the empty lane above its boxes.
+fn draw_role_captions(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
+    for role in ProcessGroup::ALL {
+        let caption = match role {
+            ProcessGroup::Replicas => "Replicas perform the commands, in log order",
+            ProcessGroup::Leaders => "Leaders put each command to a vote",
+            ProcessGroup::Acceptors => "Acceptors vote, and remember their votes",
+        };
+        let nodes =
+            layout.nodes.iter().filter(|node| ProcessGroup::of_process(node.process) == Some(role));
+        let lane = nodes.map(|node| node.lane).reduce(Rect::union).unwrap_or_default();
+        if let Some(row) = lane.rows().next_back()
+            && display_width(caption) <= row.width
+        {
+            Line::from(caption).centered().render(row, buf);
+        }
+    }
 }
 
 /// Returns `true` if, in `area`, some labels are dots only because too many messages are waiting.

@@ -9,12 +9,13 @@ use ratatui::text::Line;
 
 use super::home;
 use crate::engine::narration::join_with_and;
+use crate::engine::narration::pseudocode::{LineStatus, OwnerCode};
 use crate::engine::sim::{Action, Detail};
 use crate::engine::syntax::{PagePanel, strip_markdown};
 use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, PanelTab, TextInput, TextPanel};
 use crate::tui::scene::{MainContent, RunHistory, Scene};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
-use crate::tui::widgets::main_content::CodeAndLogPanels;
+use crate::tui::widgets::charts::slot_strip::SlotStrip;
 use crate::tui::widgets::panel::{cost_table_lines, tab_lines};
 use crate::tui::widgets::sequence::lifelines::delivers_late_reply;
 use crate::tui::widgets::text::role_name;
@@ -81,11 +82,33 @@ pub(super) fn panel_passages(app: &App, scene: &Scene<'_>) -> Vec<String> {
         let size = Size::new(LOG_GRID_WIDTH, min_log_grid_height(history));
         passages.push(to_passage(&log_grid(history, size).lines));
     }
-    passages.push(to_passage(&CodeAndLogPanels::lines(scene, PANEL_SIZE.width)));
+    if let Some(spec) = scene.slot_strip {
+        passages.extend(SlotStrip::new(history, spec, PANEL_SIZE.width).sentences());
+    }
+    passages.extend(scene.code.as_ref().map(describe_code));
     if app.panel_state().size() != PanelSize::Automatic {
         passages.extend(tabbed_panel_passages(app, history));
     }
     passages
+}
+
+/// Describes `code` line by line. A screen reader skips indentation, so each line of a
+/// handler that has yet to run says how deep it is.
+fn describe_code(code: &OwnerCode) -> String {
+    let mut rows = vec![format!("Code of {}.", code.owner)];
+    rows.extend(code.variables_before.iter().map(|values| format!("Before the step: {values}.")));
+    for line in &code.lines {
+        let text = line.text.trim_start();
+        let status = match line.status {
+            LineStatus::Ran => "Ran",
+            LineStatus::ConditionFalse => "Tested",
+            LineStatus::Skipped => "Skipped",
+            LineStatus::Pending => &format!("Level {}", (line.text.len() - text.len()) / 2),
+        };
+        let values = line.annotations.iter().map(|values| format!("({values})"));
+        rows.push(chain([format!("{status}: {text}")], values).join(" "));
+    }
+    rows.join("\n")
 }
 
 fn tabbed_panel_passages(app: &App, history: &RunHistory<'_>) -> Vec<String> {
