@@ -105,12 +105,16 @@ impl<'a> Scene<'a> {
         let (run, disclosure) = (input.run, Disclosure::of(input));
         let history = RunHistory::new(input);
         let progress = disclosure.shows_progress.then(|| Progress::of(run.state(), run.clock()));
+        let scene = Self::new(input, history, Story::of(input));
         let votes = vote_grid(input).and_then(|grid| match progress {
             // Dueling leaders repeat the chosen slots too, but the header names the undecided one.
-            Some(Progress::Duel(_, slot)) => history.vote_grid(slot),
-            Some(Progress::CanDecide | Progress::AtRisk(_) | Progress::Stuck(_)) | None => {
-                Some(grid)
+            // A violation takes the duel's place there.
+            Some(Progress::Duel(_, slot))
+                if !matches!(scene.safety, SafetyStatus::AgreementViolated(_)) =>
+            {
+                history.vote_grid(slot)
             }
+            Some(_) | None => Some(grid),
         });
         Self {
             votes,
@@ -122,7 +126,7 @@ impl<'a> Scene<'a> {
                 disclosure,
             ),
             narration_style: NarrationStyle::Labeled,
-            ..Self::new(input, history, Story::of(input))
+            ..scene
         }
     }
 

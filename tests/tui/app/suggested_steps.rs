@@ -249,3 +249,15 @@ fn vote_grid_stays_on_the_undecided_slot_of_a_duel() {
         tui.press(">").shows("slot 3 undecided").shows("Slot 3:");
     }
 }
+
+#[test]
+fn duel_does_not_take_the_vote_grid_from_a_violation() {
+    let mut tui = default_sandbox();
+    tui.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1");
+    tui.apply("propose L1 1 B; propose L0 2 C; option on_preempted rescout");
+    tui.apply("elect L1 1; phase1 L1 A0; elect L0 2; phase1 L0 A0 A1");
+    tui.apply("elect L1 3; phase1 L1 A0; elect L0 4; phase1 L0 A0 A1");
+    tui.apply("option bugs +amnesia; restart A1; elect L1 5; phase1 L1 A1 A2; phase2 L1 A1 A2");
+    tui.apply("elect L0 6; elect L1 7; elect L0 8; deliver L0>R0; deliver L1>R1");
+    tui.shows("VIOLATION").shows("Slot 1:");
+}
