@@ -136,13 +136,14 @@ fn describe_next_frame(frame: &LessonFrame, next: &LessonFrame) -> String {
     match next.kind {
         FrameKind::StudentResult => "the result".to_owned(),
         FrameKind::Answer(_) => "the answer".to_owned(),
-        FrameKind::TaskSolved => "a step of the solution".to_owned(),
+        FrameKind::TaskSolved => "a step of the solution, after undoing any mistake".to_owned(),
         FrameKind::Read | FrameKind::Question(_) | FrameKind::Task(_) => {
             if next.page != frame.page {
                 return next.page_spec().title.to_string();
             }
             let new_text = next.text.strip_prefix(&frame.text).unwrap_or(&next.text).trim();
-            match frame.first_action_toward(next) {
+            let is_one_step = next.run.step_number() == frame.run.step_number() + 1;
+            match frame.first_action_toward(next).filter(|_| is_one_step) {
                 Some(action) => describe_upcoming_action(&frame.view, frame.run.world(), action),
                 None if new_text.is_empty() => "more of this page".to_owned(),
                 None => strip_markdown(new_text),

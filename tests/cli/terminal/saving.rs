@@ -215,7 +215,7 @@ fn notes_include_the_text_the_answer_the_solution_and_what_comes_next() {
     lesson.type_keys("j2\r");
     wait_for_notes(
         &lesson,
-        "Task (2 of 2)\n\nGo.\n\nHint: Try A0.\n\nSolution, from the start: A0 crashes.\n\nNext: a step of the solution",
+        "Task (2 of 2)\n\nGo.\n\nHint: Try A0.\n\nSolution, from the start: A0 crashes.\n\nNext: a step of the solution, after undoing any mistake",
     );
 }
 
