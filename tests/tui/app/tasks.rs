@@ -414,6 +414,6 @@ fn only_hint_beside_an_input_field_is_not_cut_off() {
 #[test]
 fn advice_on_a_refused_fault_leads_to_an_experiment() {
     let mut tui = race(DELIVER_ONLY);
-    tui.press("c A 0").shows("To experiment, finish it first.");
+    tui.press("c A 0").shows("To experiment, play it to its end.");
     assert!(tui.press("page-down c A 0").is_in_experiment());
 }

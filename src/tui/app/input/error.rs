@@ -136,7 +136,7 @@ pub(crate) enum InputError {
     SeveralMessagesInTask,
     #[error("You have finished this task. Press <kbd>Space</kbd> to go on.")]
     TaskIsFinished,
-    #[error("The options can't be opened in a task. Finish it first.")]
+    #[error("The options can't be opened in a task. Play it to its end first.")]
     OptionsInTask,
     #[error("This page doesn't list the bugs that are on. Try that in the sandbox.")]
     WouldRevealHiddenBug,
@@ -174,7 +174,7 @@ fn describe_command(command: &AppCommand) -> String {
 fn describe_refusal_in_task(reason: &ActionNotAllowed) -> String {
     let sentence = format_as_sentence(reason);
     match reason {
-        ActionNotAllowed::KindNotAmong(_) => sentence + " To experiment, finish it first.",
+        ActionNotAllowed::KindNotAmong(_) => sentence + " To experiment, play it to its end.",
         ActionNotAllowed::TooManySteps
         | ActionNotAllowed::ExplicitBallot
         | ActionNotAllowed::RestartWithoutCrash(_)
