@@ -22,7 +22,7 @@
 
 use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::{Margin, Position, Rect};
 
 use super::dots::{DotFormat, DotRow, Dots};
 use super::labels::{MessageLabel, PlacedLabel};
@@ -33,6 +33,9 @@ use super::wires::{Wire, draw_wires, route_wires};
 use crate::tui::scene::picture::{MessageView, Motion, Prominence};
 use crate::tui::widgets::ClickAreas;
 
+/// The blank columns that a delivered label leaves before the next wire if it can. Any closer, the
+/// word "delivered" would seem to be about that wire's message.
+const GAP_AFTER_DELIVERED: u16 = 4;
 /// In an animation, a move by one row takes as long as a move by this many columns. Otherwise a
 /// label would cross the lane too fast to be seen.
 const COLUMN_MOVES_PER_ROW_MOVE: usize = 4;
@@ -118,7 +121,7 @@ impl<'a> MessageLayer<'a> {
             return needed;
         };
         let center = middle(column.area);
-        let before_next_wire = room.right().min(center + column.area.width - 1);
+        let before_next_wire = room.right().min(center + column.area.width - GAP_AFTER_DELIVERED);
         if !spot.is_at_sender() {
             // An arrow that has its column to itself points as close to the middle as it can.
             let has_own_arrow = column.lane.height > 2 && !self.shares_column(spot);
@@ -259,7 +262,9 @@ impl<'a> MessageLayer<'a> {
         let on_wire = MessageLabel { relies_on_wire: wire.is_some(), ..spot.label };
         if spot.label.message.is_just_delivered() {
             let segments = wires.iter().flat_map(|wire| wire.route.segments());
-            let ahead = segments.filter(|segment| segment.x > spot.area.x);
+            let ahead = segments
+                .filter(|segment| segment.x > spot.area.x)
+                .map(|segment| segment.outer(Margin::new(GAP_AFTER_DELIVERED - 1, 0)));
             return on_wire.place(spot.area.union(cut_before(self.room_to_the_right(spot), ahead)));
         }
 

@@ -348,8 +348,8 @@ mod tests {
         let mut router = Router::new(LANE, &labels);
         let add = |&(hub, edges): &(Rect, &[Edge])| {
             let shares_hub = trees.iter().filter(|(other, _)| *other == hub).count() > 1;
-            let routes = router.add(&Tree { hub, edges: edges.to_vec(), shares_hub });
-            routes.into_iter().flatten().map(|route| (route.port.x, route.foot.x)).collect()
+            let found = router.add(&Tree { hub, edges: edges.to_vec(), shares_hub });
+            found.into_iter().flatten().map(|route| (route.port.x, route.foot.x)).collect()
         };
         trees.iter().map(add).collect()
     }
