@@ -475,8 +475,8 @@ fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
             blamed += u32::from(matches!(verdict, Verdict::NoDuringOutages(_)));
         }
     }
-    assert!(blamed > 2, "{blamed}");
-    assert!(reached_during_outage > 2, "{reached_during_outage}");
+    crate::assert_default_seeds_cover(blamed > 2, blamed);
+    crate::assert_default_seeds_cover(reached_during_outage > 2, reached_during_outage);
 }
 
 /// Returns about `max_states` states from a plain breadth-first search. Each of its runs has any

@@ -790,7 +790,7 @@ fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
     }
     assert!(kinds.len() > 300, "{}", kinds.len());
     let counts = kinds.iter().flatten().counts();
-    assert_eq!(counts.len(), 9, "{counts:?}");
+    crate::assert_default_seeds_cover(counts.len() == 9, counts);
 }
 
 /// The highest vote of each acceptor, as `(round, command)`.
@@ -856,5 +856,8 @@ fn nothing_is_said_to_be_chosen_only_if_no_run_with_those_votes_chooses() {
             claims_with_a_quorum_of_voters += usize::from(votes.iter().flatten().count() >= phase2);
         }
     }
-    assert!(claims_with_a_quorum_of_voters > 20, "{claims_with_a_quorum_of_voters}");
+    crate::assert_default_seeds_cover(
+        claims_with_a_quorum_of_voters > 20,
+        claims_with_a_quorum_of_voters,
+    );
 }

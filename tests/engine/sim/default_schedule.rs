@@ -275,5 +275,5 @@ fn retired_acceptors_are_not_needed_after_random_faults() {
         }
         complete_commands(&mut run, 1);
     }
-    assert!(retired > crate::reduced_in_debug_build(5), "{retired}");
+    crate::assert_default_seeds_cover(retired > crate::reduced_in_debug_build(5), retired);
 }

@@ -145,7 +145,7 @@ fn preemption_succeeds_or_fails_for_a_valid_reason_in_random_states() {
             }
         }
     }
-    assert!(outcomes.iter().all(|&count| count > 0), "{outcomes:?}");
+    crate::assert_default_seeds_cover(outcomes.iter().all(|&count| count > 0), outcomes);
 }
 
 #[test]

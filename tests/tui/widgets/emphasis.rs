@@ -112,7 +112,7 @@ fn picture_shows_the_last_step_in_random_runs() {
             });
         }
     }
-    assert!(marks > reduced_in_debug_build(10), "{marks} marks");
+    crate::assert_default_seeds_cover(marks > reduced_in_debug_build(10), marks);
 }
 
 #[test]

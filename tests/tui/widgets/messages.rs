@@ -135,7 +135,7 @@ fn every_message_is_written_or_a_dot_or_counted_in_random_play() {
             });
         }
     }
-    assert!(totals.iter().all(|total| *total > 20), "{totals:?}");
+    crate::assert_default_seeds_cover(totals.iter().all(|total| *total > 20), totals);
 }
 
 #[test]
