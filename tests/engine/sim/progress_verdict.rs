@@ -132,7 +132,7 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
 #[test]
 fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
     let mut repaired = 0;
-    for seed in crate::seeds(crate::scaled_case_count(500)) {
+    for seed in crate::seeds(crate::scaled_case_count(500)).chain([3_111_000_071]) {
         let mut run = random_run(seed);
         run.set_timing(None).unwrap();
         let is_safe = run.state().monitor.ever_violated_invariants().is_empty();
@@ -144,7 +144,13 @@ fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
             && run.step_number() < 500
         {
             let may_finish = Progress::may_finish_open_slot(run.state(), None);
-            assert!(action.kind() == ActionKind::Deliver || may_finish, "seed {seed}");
+            // An open slot may hold a reconfiguration. Once that is in phase 2, the verdict is only
+            // "may stall", and the clients and timers go on.
+            let is_in_doubt = matches!(Progress::of(run.state(), None), Progress::AtRisk(_));
+            assert!(
+                action.kind() == ActionKind::Deliver || may_finish || is_in_doubt,
+                "seed {seed}"
+            );
             run.apply(action).unwrap();
         }
         let is_duel = run.world().context().options.on_preempted == OnPreempted::Rescout;
