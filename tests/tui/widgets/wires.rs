@@ -133,9 +133,10 @@ impl Tracer {
     }
 
     fn can_enter(&self, cell: Position, (dx, dy): Move) -> bool {
-        EXITS
-            .iter()
-            .any(|(exit, symbols)| *exit == (-dx, -dy) && symbols.contains(self.symbol(cell)))
+        self.label_at(cell).is_none()
+            && EXITS
+                .iter()
+                .any(|(exit, symbols)| *exit == (-dx, -dy) && symbols.contains(self.symbol(cell)))
     }
 
     fn symbol(&self, cell: Position) -> &str {
