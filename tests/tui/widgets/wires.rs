@@ -248,3 +248,10 @@ fn delivered_reply_says_so_and_leaves_the_requests_their_wires() {
     tui.repeat("space", 3).shows("delivered");
     assert_eq!(assert_wires_are_true(&tui).len(), 3);
 }
+
+#[test]
+fn arrow_of_a_lone_reply_stays_in_place_when_it_is_delivered() {
+    let [in_flight, delivered] =
+        [11, 12].map(|number| DrawnScreen::of(&slide(number, 1)).lane_cells("▲"));
+    assert_eq!(in_flight, delivered);
+}

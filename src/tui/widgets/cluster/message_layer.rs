@@ -122,7 +122,9 @@ impl<'a> MessageLayer<'a> {
         };
         let center = middle(column.area);
         let before_next_wire = room.right().min(center + column.area.width - GAP_AFTER_DELIVERED);
-        if !spot.is_at_sender() {
+        // On a slide with one leader above one acceptor, a reply has no other wire to make way for.
+        let is_lone_reply = self.spots.is_empty() && middle(hub) == center;
+        if !spot.is_at_sender() || is_lone_reply {
             // An arrow that has its column to itself points as close to the middle as it can.
             let has_own_arrow = column.lane.height > 2 && !self.shares_column(spot);
             let x = center.min(before_next_wire.saturating_sub(needed.width)).max(needed.x);
