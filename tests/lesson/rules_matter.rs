@@ -70,11 +70,11 @@ fn pmax_applies_to_each_slot_separately() {
 
 #[test]
 fn promise_rules_out_lower_ballots() {
-    for title in ["A late p1a", "The code for a p1a"] {
+    for title in ["A slow p1a", "The code for a p1a"] {
         assert_changes_outcome("acceptors", title, "bugs +adopt_lower", "0.0");
     }
     for (id, title, outcome) in [
-        ("acceptors", "A late p2a", "[(0.0, 1, B), (0.1, 1, A)]"),
+        ("acceptors", "A slow p2a", "[(0.0, 1, B), (0.1, 1, A)]"),
         ("acceptors", "If the p1a wins the race", "[(0.0, 1, B)]"),
         ("leader-election", "Quorum intersection", "A"),
         ("safety", "Step 2: the promise", "A"),
