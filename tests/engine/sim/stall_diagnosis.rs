@@ -204,6 +204,17 @@ fn is_any_client_up(world: &World) -> bool {
     world.clients().iter().any(|client| client.up)
 }
 
+/// Returns `true` if `wait` is for the response to a command that a replica has already proposed,
+/// and that replica can still send to the client.
+fn has_request_gotten_through(world: &World, wait: &WaitForReply) -> bool {
+    world.replicas().iter().any(|replica| {
+        let mut proposed = replica.state.proposals.values();
+        replica.up
+            && world.is_link_intact(replica.state.id.into(), wait.waiter)
+            && proposed.any(|&command| wait.awaited == AwaitedReply::Response(command))
+    })
+}
+
 /// Injects faults and leaves them in place. Returns the kind of diagnosis if service stops.
 fn check_timed_run(seed: u64) -> Option<&'static str> {
     let mut rng = Rng::new(seed);
@@ -249,13 +260,16 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let (before, kind) =
         (response_count(world), wait.needs_intervention().then(|| check_lasting(world, &wait)));
     check_awaited(world, &wait);
+    let is_request_through = has_request_gotten_through(world, &wait);
     // After a lasting wait, service must not resume. After any other wait it must, unless the
     // continued stall has an explanation.
     run.run_until_just_before(now + Duration::from_secs(40)).unwrap();
     let has_resumed = match (kind, wait.waiter, wait.awaited) {
-        // A client that can't send may still get the response to an older command.
+        // A client that can't send may still get the response to an older command, or to one that
+        // got through before its link was cut. But it gets none to a later command.
         (Some(_), ProcessId::Client(id), AwaitedReply::Response(command)) => {
-            run.state().world.client(id).unwrap().state.responses.contains_key(&command)
+            let mut answered = run.state().world.client(id).unwrap().state.responses.keys();
+            answered.any(|&other| other > command || other == command && !is_request_through)
         }
         _ => response_count(&run.state().world) > before,
     };
@@ -321,6 +335,8 @@ fn check_diagnoses(runs: u64, check: fn(u64) -> Option<&'static str>) {
 #[test]
 fn timed_run_that_stays_stuck_gets_a_true_diagnosis() {
     check_diagnoses(crate::full_case_count(25), check_timed_run);
+    // A request gets through before its link is cut, and a long duel then delays the response.
+    assert_eq!(check_timed_run(3_121_000_199), Some("response"));
 }
 
 #[test]
