@@ -431,9 +431,10 @@ async function assertReadable(paragraph) {
 }
 
 test("phone: a task scrolls to the latest step, hint or mistake", async () => {
-  const page = await open("#safety/5", PHONE)
+  const page = await open("#safety/7", PHONE)
   for (const [label, expectedText] of [
-    ["L2 → A0", "A0 adopts"], ["hint", "Hint:"], ["L2 → A1", "A1 adopts"], ["A0 → L2", "MISTAKE"],
+    ["L0 → A0", "A0 adopts"], ["hint", "Hint:"], ["L0 → A1", "A1 adopts"], ["A0 → L0", "one promise"],
+    ["A1 → L0", "MISTAKE"],
   ]) {
     await tap(page, label)
     await waitForAnimationEnd(page)
