@@ -260,6 +260,7 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let (before, kind) =
         (response_count(world), wait.needs_intervention().then(|| check_lasting(world, &wait)));
     check_awaited(world, &wait);
+    let known_commands: BTreeSet<_> = world.context().command_ids().collect();
     let is_request_through = has_request_gotten_through(world, &wait);
     // After a lasting wait, service must not resume. After any other wait it must, unless the
     // continued stall has an explanation.
@@ -269,7 +270,9 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
         // got through before its link was cut. But it gets none to a later command.
         (Some(_), ProcessId::Client(id), AwaitedReply::Response(command)) => {
             let mut answered = run.state().world.client(id).unwrap().state.responses.keys();
-            answered.any(|&other| other > command || other == command && !is_request_through)
+            answered.any(|&other| {
+                !known_commands.contains(&other) || other == command && !is_request_through
+            })
         }
         _ => response_count(&run.state().world) > before,
     };
