@@ -36,7 +36,8 @@ fn milestone(tui: &Tui) -> Option<Milestone> {
 #[test]
 fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
     let mut longest_queue = 0;
-    for seed in crate::seeds(scaled_case_count(8)) {
+    let seed_with_repeated_decision = 1_911_000_003;
+    for seed in crate::seeds(scaled_case_count(8)).chain([seed_with_repeated_decision]) {
         let (mut tui, mut rng) = (default_sandbox(), Rng::new(seed));
         let mut keys = vec!["space"; 6 + 2 * (seed as usize % 8)];
         keys.extend(["s enter", "e L 0", "e L 1"]);
@@ -54,6 +55,9 @@ fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
             for sent in step.sent_messages() {
                 let link = links.entry((sent.from, sent.to)).or_default();
                 link.push_back(sent.clone());
+                // A reelected leader may repeat a decision that is still in flight. Identical copies
+                // share one label, and the place of the newest.
+                link.make_contiguous().sort_by_key(|waiting| waiting == sent);
             }
         }
     }
