@@ -48,8 +48,8 @@ pub use predicate::{
     AskedVotes, HighestPValues, LastVotes, MessagePattern, Pattern, Predicate, PredicateArg,
     PredicateSignature,
 };
-pub(crate) use preemption::pick_rival;
 pub use preemption::{CannotPreempt, plan_preemption};
+pub(crate) use preemption::{next_acceptor_to_ask, pick_rival};
 pub use process::{Event, Process, ProcessRef};
 pub use progress::{NewCommandBlocker, Progress, Repair};
 pub use setup::{

@@ -4,10 +4,14 @@
 //! The plan is built by running the real protocol on a copy of the world, so every step is an
 //! ordinary action and is enabled when its turn comes.
 
+use std::cmp::Reverse;
+
 use super::when_idle::next_client_request;
 use super::world::MAX_ROUND;
 use super::{Action, Envelope, Event, World};
-use crate::engine::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId};
+use crate::engine::protocol::{
+    AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId, Scout,
+};
 
 /// The length at which planning is abandoned. Only an injected bug makes a plan this long.
 const MAX_PLAN_STEPS: usize = 1_000;
@@ -87,6 +91,26 @@ pub(crate) fn pick_rival(world: &World, target: LeaderId) -> Result<LeaderId, Ca
     rival.ok_or(CannotPreempt::NoQuorum(target))
 }
 
+/// Returns the acceptor that should get the `p1a` of `scout` next, out of the first `candidates`
+/// that would complete its quorum.
+///
+/// The acceptor with the latest vote comes last, so that a single step shows both its report and
+/// the effect on the leader's proposal. Among equal votes, the lowest id comes last: it is drawn
+/// leftmost, where its reply crosses none of the `p2a` messages that follow.
+pub(crate) fn next_acceptor_to_ask(
+    world: &World,
+    scout: &Scout,
+    candidates: impl IntoIterator<Item = AcceptorId>,
+) -> Option<AcceptorId> {
+    // If the quorum has shrunk during the election, the scout still needs one reply to notice.
+    let missing = scout.quorum(world.context()).missing_reply_count().max(1);
+    let rest_of_quorum = candidates.into_iter().take(missing);
+    rest_of_quorum.min_by_key(|&id| {
+        let latest_vote = world.acceptor_state(id).accepted.last();
+        latest_vote.map(|vote| (vote, Reverse(id)))
+    })
+}
+
 /// The goal of a plan: `rival` replaces `target`, which leads with `ballot`.
 struct TakeoverGoal {
     target: LeaderId,
@@ -133,7 +157,7 @@ impl TakeoverGoal {
         // A preempted rival needs a new election even if its scout is still running: after a
         // reconfiguration, the rival may ignore that scout's `adopted`.
         let scout = rival.scouts.get(&ballot).filter(|_| rival.is_active_or_campaigning())?;
-        let (rejecting, willing): (Vec<_>, Vec<_>) = scout
+        let (rejecting, mut willing): (Vec<_>, Vec<_>) = scout
             .waitfor
             .iter()
             .filter(|&acceptor| world.can_exchange_messages(self.rival, acceptor))
@@ -145,7 +169,8 @@ impl TakeoverGoal {
             let is_awaited =
                 |acceptor| self.unanswered_request_of_target(world, acceptor).is_some();
             let p2a_receivers = world.current_acceptors();
-            willing.into_iter().min_by_key(|&id| (!is_awaited(id), !p2a_receivers.contains(id)))?
+            willing.sort_by_key(|&id| (!is_awaited(id), !p2a_receivers.contains(id)));
+            next_acceptor_to_ask(world, scout, willing)?
         } else {
             // This ballot is too low to beat the target or to win a quorum. Get it rejected by the
             // acceptor with the highest ballot, so that the rival learns which ballot it has to

@@ -8,11 +8,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use imbl::OrdMap;
+use itertools::Itertools;
 
 use super::digits::Digits;
 use super::rows::LabelRows;
-use crate::engine::protocol::ProcessId;
-use crate::engine::sim::{Envelope, Step, World};
+use crate::engine::protocol::{Message, ProcessId};
+use crate::engine::sim::{Envelope, Step, World, next_acceptor_to_ask};
 
 /// A message in flight. Identical copies count as one message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -42,18 +43,25 @@ enum LinkPriority {
     /// From a leader in phase 1 to an acceptor.
     ElectionRequest,
     Ordinary,
-    /// Any other request to an acceptor. It comes last, so that the reply to one request is
+    /// Any other request to an acceptor. It comes late, so that the reply to one request is
     /// delivered before the next request. That keeps few messages in flight.
     ToAcceptor,
+    /// To an acceptor that the last election has left out. Its late `p1a` would otherwise come
+    /// between the win and phase 2.
+    ToAcceptorWithoutPromise,
 }
 
 impl LinkPriority {
     fn of(from: ProcessId, to: ProcessId, world: &World) -> Self {
         use ProcessId::{Acceptor, Leader};
         let is_scouting = |leader| world.leader_state(leader).is_scouting();
+        let leading_ballot = || world.current_leader().map(|leader| leader.ballot_num);
         match (from, to) {
             (Acceptor(_), Leader(leader)) if is_scouting(leader) => Self::ElectionReply,
             (Leader(leader), Acceptor(_)) if is_scouting(leader) => Self::ElectionRequest,
+            (_, Acceptor(acceptor)) if world.promised_ballot(acceptor) < leading_ballot() => {
+                Self::ToAcceptorWithoutPromise
+            }
             (_, Acceptor(_)) => Self::ToAcceptor,
             _ => Self::Ordinary,
         }
@@ -110,14 +118,15 @@ impl MessageQueue {
 
     /// Returns the oldest deliverable message of the most urgent [`LinkPriority`]. Messages to or
     /// from a slowed-down node come after the others, and messages from a node that has crashed
-    /// come last.
+    /// come last. Only the `p1a` messages of one broadcast may overtake each other.
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
         let deliverable =
             self.messages.values().map(Arc::as_ref).filter(|envelope| !world.is_held(envelope));
-        deliverable.min_by_key(|&&Envelope { from, to, .. }| {
+        let most_urgent = deliverable.min_set_by_key(|&&Envelope { from, to, .. }| {
             let is_slow = world.is_slow(from) || world.is_slow(to);
             (!world.is_up(from), is_slow, LinkPriority::of(from, to, world))
-        })
+        });
+        next_p1a_of_oldest_broadcast(&most_urgent, world).or(most_urgent.first().copied())
     }
 
     fn push_messages<'a>(&mut self, step: u32, sent: impl Iterator<Item = &'a Envelope>) {
@@ -147,4 +156,24 @@ impl MessageQueue {
         self.digits.update(deliverable.map(|envelope| (envelope, is_new)).collect());
         self.rows = LabelRows::default().updated_for(&self.digits);
     }
+}
+
+/// If `oldest_first` begins with the `p1a` messages of a running scout, returns the one to deliver.
+///
+/// A later `p1a` is never moved ahead of other messages. In a duel, each ballot would overtake
+/// the one before it, and the third acceptor would starve.
+fn next_p1a_of_oldest_broadcast<'a>(
+    oldest_first: &[&'a Envelope],
+    world: &World,
+) -> Option<&'a Envelope> {
+    let request @ Message::P1a { ballot } = &oldest_first.first()?.message else {
+        return None;
+    };
+    let scout = world.leader_state(ballot.leader).scouts.get(ballot)?;
+    let p1a_to = |acceptor| {
+        let mut broadcast = oldest_first.iter().take_while(|envelope| envelope.message == *request);
+        broadcast.find(|envelope| envelope.to == ProcessId::Acceptor(acceptor)).copied()
+    };
+    let receivers = scout.waitfor.iter().filter(|&acceptor| p1a_to(acceptor).is_some());
+    p1a_to(next_acceptor_to_ask(world, scout, receivers)?)
 }

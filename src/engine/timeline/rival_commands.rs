@@ -9,7 +9,7 @@ use itertools::Itertools;
 use super::plan::Plan;
 use super::run_tree::RunTree;
 use super::suggested_action::run_until_idle;
-use crate::engine::protocol::{AcceptorId, CommandId, LeaderId, Phase, ProcessId, Slot};
+use crate::engine::protocol::{AcceptorId, CommandId, LeaderId, ProcessId, Slot};
 use crate::engine::sim::{
     Action, CannotPreempt, CommandArgument, DirectProposal, Envelope, Step, World,
     next_client_request, pick_rival, plan_preemption,
@@ -152,16 +152,14 @@ fn propose_directly(mut run: RunTree, slot: Slot, leaders: [LeaderId; 2]) -> Opt
     Some(run)
 }
 
-/// Returns the acceptor whose p1b will complete the phase 1 of `rival`. If that acceptor casts the
-/// vote, a single step shows both the reported vote and its effect on the rival's proposal.
+/// Returns the acceptor that casts the single vote: the first one that both leaders reach.
 fn pick_voter(world: &World, leader: LeaderId, rival: LeaderId) -> Option<AcceptorId> {
-    let quorum = world.context().quorum_subject_to_bugs(Phase::One, world.current_configuration());
     let reached_by_leader =
-        quorum.members().filter(|acceptor| world.can_exchange_messages(leader, acceptor));
+        world.current_acceptors().filter(|acceptor| world.can_exchange_messages(leader, acceptor));
     let reached_by_both =
         reached_by_leader.filter(|acceptor| world.can_exchange_messages(rival, acceptor));
     // If no acceptor is reached by both leaders, the rival won't hear of the vote.
-    reached_by_both.iter().take(quorum.size()).last().or(reached_by_leader.iter().next())
+    reached_by_both.iter().next().or(reached_by_leader.iter().next())
 }
 
 /// Delivers the last step's broadcast to `receiver`, and drops the other copies.

@@ -25,9 +25,10 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 ///
 /// Messages are delivered in the following order of classes. Within a class the oldest goes first.
 ///
-/// 1. Messages between the acceptors and a leader in phase 1, replies before requests.
+/// 1. Messages between the acceptors and a leader in phase 1, replies before requests. Of the
+///    acceptors that will make up its quorum, the one with the latest vote is asked last.
 /// 2. Other messages to leaders, replicas and clients.
-/// 3. Other messages to acceptors.
+/// 3. Other messages to acceptors, first to those that have promised the leading ballot.
 /// 4. Messages to or from a node that the user has slowed down, again in the order above.
 /// 5. Messages whose sender has crashed.
 ///

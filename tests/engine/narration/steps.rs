@@ -253,7 +253,7 @@ fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
         format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}");
     let step = Run::new(&fields, &script).play("deliver A1>L1").unwrap();
     let actual = "Ballot 0.1 has a majority. L1 proposes B for slot 1.";
-    let correct = "L1 wins. It must propose A, not B, because A0 reported ⟨0.0, 1, A⟩.";
+    let correct = "L1 wins. It must propose A, not B, because A1 reported ⟨0.0, 1, A⟩.";
     let mut view = default_view();
     assert_eq!(narrate_step(&view, &step), format!("{actual} In correct Paxos: {correct}"));
     view.hide_concept(HideableConcept::RuleChanges);
@@ -293,7 +293,7 @@ fn request_for_a_missing_decision_is_not_called_a_retransmission() {
 fn must_propose_is_said_only_of_commands_that_the_leader_did_not_already_want() {
     for (own, expected) in [
         ("", "L1 wins. It must propose A for slot 1 and B for slot 2, as reported."),
-        ("propose L1 1 A;", "L1 wins. It must propose B, because A0 reported ⟨0.0, 2, B⟩."),
+        ("propose L1 1 A;", "L1 wins. It must propose B, because A1 reported ⟨0.0, 2, B⟩."),
         (
             "propose L1 1 A; propose L1 2 B;",
             "L1 wins. It keeps A for slot 1 and B for slot 2, as reported.",
@@ -338,7 +338,7 @@ fn new_leader_names_only_the_slots_of_the_configuration_that_adopted_it() {
     );
     assert_eq!(
         preview_action_narration(&default_view(), &run.state, &run.action("deliver A1>L0")),
-        "L0 wins. It must propose A, because A0 reported ⟨0.0, 1, A⟩."
+        "L0 wins. It must propose A, because A1 reported ⟨0.0, 1, A⟩."
     );
 }
 

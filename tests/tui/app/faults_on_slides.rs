@@ -119,8 +119,8 @@ fn log_grid_is_left_out_until_a_replica_takes_part() {
 #[test]
 fn reported_vote_is_in_the_box_of_its_acceptor() {
     let mut tui = slide(28, 1);
-    tui.press("v end").shows("A1 reported ⟨0.0, 1, A⟩");
-    let contents = DrawnScreen::of(&tui).box_contents("A1".parse().unwrap());
+    tui.press("v end").shows("A0 reported ⟨0.0, 1, A⟩");
+    let contents = DrawnScreen::of(&tui).box_contents("A0".parse().unwrap());
     assert!(contents.contains("accepted:[⟨0.0,1,A⟩]"), "{contents}");
 }
 

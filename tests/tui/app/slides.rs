@@ -127,7 +127,7 @@ fn command_b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
         tui.press("d enter d enter c L 0");
         tui.press_until("space", 5, |tui| tui.text().contains("PHASE 1"));
         if is_p1a_dropped {
-            tui.press("d enter").shows("p1a(0.1) from L1 to A0");
+            tui.press("d 1").shows("p1a(0.1) from L1 to A0");
         }
         tui.press_until("space", 30, |tui| log_of_r0(tui) == log);
     }

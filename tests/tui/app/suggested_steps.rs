@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use paxoscope::engine::narration::Milestone;
-use paxoscope::engine::protocol::{CommandId, ProcessId};
+use paxoscope::engine::protocol::{CommandId, Message, ProcessId};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{Action, ActionKind, Envelope};
 use paxoscope::tui::app::Session;
@@ -62,6 +62,61 @@ fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
         }
     }
     assert!(longest_queue > 2, "{longest_queue}");
+}
+
+/// Presses Space until L1 wins. If the narration then mentions a report, asserts that the p1b just
+/// delivered has that vote, and returns `true`.
+fn assert_winning_p1b_has_the_narrated_vote(tui: &mut Tui) -> bool {
+    let screen = tui.press_until("space", 60, |tui| tui.is_active(1)).text();
+    let sentence = screen.lines().find(|line| line.starts_with(" Last:")).unwrap();
+    if !sentence.contains("report") {
+        return false;
+    }
+    let step = tui.run_tree().last_step().unwrap();
+    let promise = step.action.envelope().unwrap();
+    let Message::P1b { accepted, .. } = &promise.message else { panic!("{screen}") };
+    let proposed = step.sent_messages().next().unwrap().message.command();
+    assert_eq!(accepted.last().map(|vote| vote.command), proposed, "{screen}");
+    let mut named = ["A0", "A1", "A2"].into_iter().filter(|name| sentence.contains(name));
+    assert!(named.all(|name| name == promise.from.to_string()), "{screen}");
+    true
+}
+
+#[test]
+fn report_that_the_winner_names_is_in_the_p1b_just_delivered() {
+    for takeover in ["c L 0", "p L 0"] {
+        let with_report = (1..=26).filter(|&presses| {
+            let mut tui = default_sandbox();
+            assert_winning_p1b_has_the_narrated_vote(tui.repeat("space", presses).press(takeover))
+        });
+        assert!(with_report.count() > 8, "{takeover}");
+        assert!(assert_winning_p1b_has_the_narrated_vote(slide(32).press(takeover)));
+    }
+    assert!(assert_winning_p1b_has_the_narrated_vote(default_sandbox().press("v")));
+}
+
+#[test]
+fn winner_names_the_last_of_two_acceptors_that_report_the_same_vote() {
+    let mut tui = default_sandbox();
+    tui.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1");
+    tui.apply("propose L1 1 B; elect L1; phase1 L1 A0 A1").shows("because A1 reported");
+}
+
+#[test]
+fn phase_2_follows_the_win_and_the_third_acceptor_still_gets_its_messages() {
+    let mut tui = slide(32);
+    tui.press("c L 0 > >").shows("L1 wins").shows("Next: A0 receives p2a");
+    tui.press_until("space", 20, |tui| !tui.world().acceptors()[2].state.accepted.is_empty());
+}
+
+#[test]
+fn duel_starves_no_link() {
+    for presses in [0, 15, 18] {
+        let mut tui = default_sandbox();
+        tui.repeat("space", presses).press("D").repeat("space", 200);
+        let oldest = tui.run_tree().messages_in_flight().next().unwrap();
+        assert!(tui.step_number() - oldest.sent_at_step < 80, "{presses}: {oldest:?}");
+    }
 }
 
 #[test]

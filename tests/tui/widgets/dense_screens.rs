@@ -194,7 +194,7 @@ fn takeover_of_several_slots_names_their_commands_the_winning_ballot_and_the_fre
 fn takeover_that_replaces_a_command_names_the_other_slots_in_a_note() {
     let mut tui = sandbox_after("propose L0 1 v1; propose L0 2 v2; elect L0; deliver all");
     tui.apply("propose L1 2 v3; propose L1 3 v4; elect L1; phase1 L1 A0 A1");
-    tui.shows("It must propose v2, not v3, because A0 reported ⟨0.0, 2, v2⟩.");
+    tui.shows("It must propose v2, not v3, because A1 reported ⟨0.0, 2, v2⟩.");
     tui.shows("Slot 3 is free. L1 must also propose v1 for slot 1.");
 }
 

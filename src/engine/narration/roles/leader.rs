@@ -541,20 +541,18 @@ impl LeaderStepNarrator<'_> {
     /// Returns an acceptor whose promise for `ballot` has told the leader of `pvalue`, or `None` if
     /// the step doesn't show which one did.
     ///
-    /// A scout doesn't record who reported what, and a voter may have lost its disk or voted after
+    /// The sender of the `p1b` just delivered comes first, because that message is on screen. A
+    /// scout doesn't record who reported what, and a voter may have lost its disk or voted after
     /// it promised. So the sender of an earlier `p1b` is named only if it is the sole voter for
     /// `pvalue` among the acceptors that the scout had counted.
     fn reporter_of(self, ballot: Ballot, pvalue: PValue) -> Option<AcceptorId> {
-        let scout = self.before.scouts.get(&ballot)?;
-        let counted = scout.quorum(self.context()).replies();
-        let voters = self.step.after.history().voters(&pvalue);
-        let candidates = counted.filter(|id| voters.contains(id));
-        if scout.pvalues.contains(&pvalue) && candidates.count() == 1 {
-            return candidates.iter().next();
-        }
         let (sender, _) = self.step.delivered_reply()?;
-        let reports = self.delivered_message()?.reported_pvalues()?;
-        reports.contains(&pvalue).then_some(sender)
+        if self.delivered_message()?.reported_pvalues()?.contains(&pvalue) {
+            return Some(sender);
+        }
+        let counted = self.before.scouts.get(&ballot)?.quorum(self.context()).replies();
+        let voters = self.step.after.history().voters(&pvalue);
+        counted.iter().filter(|&id| voters.contains(id)).exactly_one().ok()
     }
 }
 
