@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use super::digits::Digits;
 use super::rows::LabelRows;
-use crate::engine::protocol::{Message, ProcessId};
+use crate::engine::protocol::{Leader, Message, OnPreempted, ProcessId};
 use crate::engine::sim::{Envelope, Step, World, next_acceptor_to_ask};
 
 /// A message in flight. Identical copies count as one message.
@@ -42,26 +42,42 @@ enum LinkPriority {
     ElectionReply,
     /// From a leader in phase 1 to an acceptor.
     ElectionRequest,
+    /// From an acceptor to a leader that doesn't know that it has been replaced. If that leader got
+    /// another proposal first, its doomed `p2a` messages would pile up.
+    PreemptionReply,
+    /// From such a leader to an acceptor.
+    PreemptionRequest,
     Ordinary,
-    /// Any other request to an acceptor. It comes late, so that the reply to one request is
+    /// An ordinary request to an acceptor. It comes late, so that the reply to one request is
     /// delivered before the next request. That keeps few messages in flight.
     ToAcceptor,
-    /// To an acceptor that the last election has left out. Its late `p1a` would otherwise come
-    /// between the win and phase 2.
-    ToAcceptorWithoutPromise,
+    /// What an election has left over. It would otherwise come between the win and phase 2.
+    Leftover,
 }
 
 impl LinkPriority {
-    fn of(from: ProcessId, to: ProcessId, world: &World) -> Self {
+    /// Returns the priority of a link, given the `winner`: the leader with the highest ballot.
+    fn of(from: ProcessId, to: ProcessId, world: &World, winner: Option<&Leader>) -> Self {
         use ProcessId::{Acceptor, Leader};
         let is_scouting = |leader| world.leader_state(leader).is_scouting();
-        let leading_ballot = || world.current_leader().map(|leader| leader.ballot_num);
+        let is_left_out =
+            |acceptor| world.promised_ballot(acceptor) < winner.map(|winner| winner.ballot_num);
+        // A duel goes on only if the loser is rejected before the winner has its votes.
+        let is_duel = world.context().options.on_preempted == OnPreempted::Rescout;
+        let is_replaced = |leader| !is_duel && winner.is_some_and(|winner| winner.id != leader);
+        let is_outdated = |leader| is_replaced(leader) && world.leader_state(leader).active;
+        let is_winner_in_phase2 = winner.is_some_and(|winner| !winner.commanders.is_empty());
         match (from, to) {
             (Acceptor(_), Leader(leader)) if is_scouting(leader) => Self::ElectionReply,
             (Leader(leader), Acceptor(_)) if is_scouting(leader) => Self::ElectionRequest,
-            (_, Acceptor(acceptor)) if world.promised_ballot(acceptor) < leading_ballot() => {
-                Self::ToAcceptorWithoutPromise
+            (_, Acceptor(acceptor)) if is_left_out(acceptor) => Self::Leftover,
+            (Acceptor(_), Leader(leader)) | (Leader(leader), Acceptor(_))
+                if is_replaced(leader) && is_winner_in_phase2 =>
+            {
+                Self::Leftover
             }
+            (Acceptor(_), Leader(leader)) if is_outdated(leader) => Self::PreemptionReply,
+            (Leader(leader), Acceptor(_)) if is_outdated(leader) => Self::PreemptionRequest,
             (_, Acceptor(_)) => Self::ToAcceptor,
             _ => Self::Ordinary,
         }
@@ -122,9 +138,10 @@ impl MessageQueue {
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
         let deliverable =
             self.messages.values().map(Arc::as_ref).filter(|envelope| !world.is_held(envelope));
+        let winner = world.current_leader();
         let most_urgent = deliverable.min_set_by_key(|&&Envelope { from, to, .. }| {
             let is_slow = world.is_slow(from) || world.is_slow(to);
-            (!world.is_up(from), is_slow, LinkPriority::of(from, to, world))
+            (!world.is_up(from), is_slow, LinkPriority::of(from, to, world, winner))
         });
         next_p1a_of_oldest_broadcast(&most_urgent, world).or(most_urgent.first().copied())
     }

@@ -28,15 +28,20 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// 1. Messages between the acceptors and a leader in phase 1, replies before requests. Of the
 ///    acceptors that will make up its quorum, the one with the latest vote is asked last.
 /// 2. Other messages to leaders, replicas and clients.
-/// 3. Other messages to acceptors, first to those that have promised the leading ballot.
-/// 4. Messages to or from a node that the user has slowed down, again in the order above.
-/// 5. Messages whose sender has crashed.
+/// 3. Other messages to acceptors.
+/// 4. Messages to an acceptor that hasn't promised the ballot of the current leader.
+/// 5. Messages to or from a node that the user has slowed down, again in the order above.
+/// 6. Messages whose sender has crashed.
+///
+/// Except in a duel, the messages between a replaced leader and the other acceptors are in class 4
+/// while the new leader is in phase 2. Then they come right after class 1, until the old leader is
+/// preempted.
 ///
 /// Every message is delivered, even one that changes nothing. Only when none is deliverable does
 /// the schedule elect a leader, retransmit what was lost, or submit the next command. A failed
 /// leader is replaced only after a ping and a timeout.
 ///
-/// The messages of crashed senders (class 5) don't delay an election, though, so that the new
+/// The messages of crashed senders (class 6) don't delay an election, though, so that the new
 /// leader finds the votes as they were at the crash.
 ///
 /// The schedule never restarts a node or heals the network. A cluster is [stuck](Progress::Stuck)

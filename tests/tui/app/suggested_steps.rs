@@ -110,6 +110,13 @@ fn phase_2_follows_the_win_and_the_third_acceptor_still_gets_its_messages() {
 }
 
 #[test]
+fn replaced_leader_is_preempted_right_after_the_winner_has_decided() {
+    let mut tui = default_sandbox();
+    assert!(matches!(milestone(tui.press("v end >")), Some(Milestone::Decision(..))));
+    tui.press_until("space", 4, |tui| !tui.is_active(0));
+}
+
+#[test]
 fn duel_starves_no_link() {
     for presses in [0, 15, 18] {
         let mut tui = default_sandbox();
