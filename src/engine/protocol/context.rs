@@ -14,7 +14,7 @@ use super::process_id::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, Se
 use super::quorum::{AcceptorSet, QuorumTally};
 
 /// A phase of the Synod protocol (section 2.2 of the PMMC paper).
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Phase {
     /// A scout gets a ballot adopted, with `p1a` and `p1b` messages.
     One,

@@ -12,7 +12,7 @@
 //! ```
 //!
 //! When there are too many labels to read, we call the messages a *crowd*. The screen then draws
-//! most of the messages at the acceptors as dots, without text.
+//! most of the messages at the acceptors as dots.
 //!
 //! The rows are stored with each state, so a state looks the same after an undo or a jump.
 

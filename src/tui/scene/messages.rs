@@ -1,10 +1,10 @@
 //! Decides how the drawn cluster shows each message. A message's *label* is its text, and its
-//! *digit* is the key that delivers it. In a *crowd*, more messages wait than anyone would read,
-//! and most are drawn as dots. There are three stages:
+//! *digit* is the key that delivers it. There are four stages:
 //!
 //! 1. `list_messages` collects the messages to draw.
 //! 2. `merge_labels_across_slots` lets messages that differ only in slot and command share a label.
 //! 3. `prominence` decides how much each message stands out.
+//! 4. `fold_crowds` turns labels at the acceptors into dots, so that the others can be read.
 
 use itertools::{Itertools, chain};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -13,7 +13,7 @@ use super::history::{is_displayed, rejected_ballot};
 use super::input::SceneInput;
 use super::picture::{MessageState, MessageView, Prominence};
 use super::story::{Highlight, Story, Subject};
-use crate::engine::protocol::{Message, ProcessId};
+use crate::engine::protocol::{Ballot, Message, Phase, PhaseRequest, ProcessId};
 use crate::engine::sim::{Envelope, Step};
 use crate::engine::timeline::{Bundle, RunTree, anchor_in_flight};
 
@@ -23,10 +23,13 @@ pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Ve
     if story.merges_labels_across_slots {
         messages = merge_labels_across_slots(messages, input.run);
     }
-    let crowded_acceptors = crowded_acceptors(&messages);
     let highlight = story.highlight();
     for message in messages.iter_mut().filter(|message| message.has_own_label()) {
-        message.prominence = prominence(message, input, story, highlight, &crowded_acceptors);
+        message.prominence = prominence(message, input, story, highlight);
+    }
+    // Timed autoplay marks no message as next or just sent, so nearly all labels would fold.
+    if story.is_interactive && !story.is_choosing_messages && !input.is_timed_autoplay() {
+        fold_crowds(&mut messages, input.run.label_rows().is_crowded());
     }
     messages
 }
@@ -37,10 +40,6 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
     // With many messages in flight, one pass is much faster than a lookup for each message.
     let copies = world.network().messages_with_copy_counts();
     let duplicates: FxHashMap<_, _> = copies.filter(|(_, copies)| *copies > 1).collect();
-    // In a crowd, only the messages just sent and the next message keep their labels. Timed
-    // autoplay marks no such messages, so there it would turn nearly all labels into dots.
-    let shows_crowd_as_dots =
-        story.is_interactive && !story.is_choosing_messages && !input.is_timed_autoplay();
     let base_view = |envelope, state| MessageView {
         envelope,
         state,
@@ -72,10 +71,6 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
             assigned_row: digit
                 .filter(|_| story.keeps_label_rows)
                 .and_then(|digit| run.label_rows().of(digit)),
-            is_in_crowd: shows_crowd_as_dots
-                && run.label_rows().is_crowded()
-                && state == MessageState::Deliverable
-                && matches!(anchor_in_flight(envelope), ProcessId::Acceptor(_)),
             time_to_arrival: arrival.zip(input.now).map(|(at, now)| at.saturating_sub(now)),
             ..base_view(envelope, state)
         }
@@ -147,7 +142,6 @@ fn prominence(
     input: &SceneInput<'_>,
     story: &Story<'_>,
     highlight: Highlight,
-    crowded_acceptors: &[ProcessId],
 ) -> Prominence {
     let is_highlight_candidate = match highlight {
         Highlight::Subject | Highlight::MilestoneSubject => message.is_subject_of_picture,
@@ -179,18 +173,70 @@ fn prominence(
         }
         _ if message.is_just_sent => Prominence::Recent,
         MessageState::LinkCut | MessageState::ReceiverDown => Prominence::Held,
-        MessageState::Deliverable
-            if crowded_acceptors.contains(&anchor_in_flight(message.envelope)) =>
-        {
-            Prominence::PreferablyDot
-        }
         MessageState::Deliverable => Prominence::Waiting,
     }
 }
 
-/// Returns the acceptors at which several labels of a crowd wait.
-fn crowded_acceptors(messages: &[MessageView<'_>]) -> Vec<ProcessId> {
-    let crowd = messages.iter().filter(|message| message.has_own_label() && message.is_in_crowd);
-    let anchors = crowd.map(|message| anchor_in_flight(message.envelope));
-    anchors.duplicates().collect()
+/// Folds the labels at each acceptor that has a crowd: a message that is not
+/// [in focus](phase_in_focus), or any at all if the run `has_too_many_messages`.
+///
+/// The next message and those just sent never fold. Nor does one label in focus or, without a
+/// focus, an acceptor's only label.
+fn fold_crowds(messages: &mut [MessageView<'_>], has_too_many_messages: bool) {
+    let focus = phase_in_focus(messages);
+    let is_leftover =
+        |message: &MessageView<'_>| focus.is_some() && ballot_and_phase(message) != focus;
+    let next = messages.iter().find(|message| message.is_next);
+    let next_slot = next.and_then(|next| next.envelope.message.slot());
+    let waiting = messages.iter_mut().filter(|message| {
+        let is_at_acceptor = matches!(anchor_in_flight(message.envelope), ProcessId::Acceptor(_));
+        is_at_acceptor && message.has_own_label() && message.is_deliverable()
+    });
+    let stacks = waiting.into_group_map_by(|message| anchor_in_flight(message.envelope));
+    for mut stack in stacks.into_values() {
+        if !has_too_many_messages && !stack.iter().any(|message| is_leftover(message)) {
+            continue;
+        }
+        stack.sort_by_key(|message| {
+            (
+                !is_narrated(message),
+                is_leftover(message),
+                message.envelope.message.slot() != next_slot,
+            )
+        });
+        let keeps_first = if focus.is_some() { !is_leftover(stack[0]) } else { stack.len() == 1 };
+        for (index, message) in stack.into_iter().enumerate() {
+            message.is_in_crowd = true;
+            let keeps_label = is_narrated(message) || index == 0 && keeps_first;
+            if !keeps_label {
+                message.prominence = Prominence::PreferablyDot;
+            }
+        }
+    }
+}
+
+const fn is_narrated(message: &MessageView<'_>) -> bool {
+    message.is_next || message.is_just_sent
+}
+
+/// Returns the ballot and phase to spell out: that of the next message and of those just sent, or
+/// else the latest one in flight.
+///
+/// Returns `None` if those messages differ, as when L1 starts an election while a `p1a` of L0 is
+/// next. The narration is then about both.
+fn phase_in_focus(messages: &[MessageView<'_>]) -> Option<(Ballot, Phase)> {
+    let waiting = messages.iter().filter(|message| message.is_deliverable());
+    let narrated = waiting.clone().filter(|message| is_narrated(message));
+    match narrated.filter_map(ballot_and_phase).all_equal_value() {
+        Ok(shared) => Some(shared),
+        Err(None) => waiting.filter_map(ballot_and_phase).max(),
+        Err(Some(_)) => None,
+    }
+}
+
+fn ballot_and_phase(message: &MessageView<'_>) -> Option<(Ballot, Phase)> {
+    Some(match message.envelope.message.request_made_or_answered()? {
+        PhaseRequest::P1a(ballot) => (ballot, Phase::One),
+        PhaseRequest::P2a(pvalue) => (pvalue.ballot, Phase::Two),
+    })
 }

@@ -16,9 +16,9 @@
 //! - The *anchor* of a message is the process beside whose box it is drawn.
 //! - The *subject* is the message that the picture is about, usually the one just delivered.
 //! - A *held* message is in flight but can't be delivered: its link is cut or its receiver is down.
-//! - A *crowd* is the messages that wait at the acceptors, when there are too many to read. They
-//!   become dots, except for those just sent and the next one. They get their labels back while the
-//!   user picks the messages to deliver by hand.
+//! - A *crowd* is the messages that wait at an acceptor, when there are too many to read, or some
+//!   are left over from another ballot or phase. Free play spells out one ballot and phase, and
+//!   *folds* the rest into dots. They unfold while the user picks the messages to deliver by hand.
 
 use std::time::Duration;
 
@@ -323,8 +323,8 @@ pub enum Prominence {
     Waiting,
     /// It can't be delivered. It is gray.
     Held,
-    /// It is held or in a crowd, and would distract. It is a dot, or a gray label on a screen with
-    /// rows to spare.
+    /// It is held or in a crowd, and would distract. It is a dot, unless the screen has rows to
+    /// spare.
     PreferablyDot,
     /// It is part of the label of an older message.
     Merged,

@@ -225,8 +225,10 @@ fn message_can_be_held_back_through_a_takeover() {
         let log = &tui.world().replicas()[0].state.log;
         tui.is_active(1) && log.len() == 2
     });
-    let digit = DrawnScreen::of(tui.press("h")).digits()[p2a];
-    tui.press(&digit.to_string()).shows("A2 rejects p2a(⟨0.0, 1, A⟩)");
+    let digit = tui.press("h").run_tree().digits().of(p2a).unwrap();
+    tui.shows(&format!("{digit}● L0 p2a"))
+        .press(&digit.to_string())
+        .shows("A2 rejects p2a(⟨0.0, 1, A⟩)");
 }
 
 #[test]
