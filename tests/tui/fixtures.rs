@@ -320,12 +320,16 @@ impl DrawnScreen {
 
     /// Returns every message in flight that has a label, with the label's area.
     pub(super) fn labels(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
-        self.labels_and_dots().filter(|(_, area)| area.width > 1)
+        self.labels_and_dots().filter(|(_, area)| !self.is_dot(*area))
     }
 
-    /// Returns every message that is drawn as a dot, with its cell.
+    /// Returns every message that is drawn as a dot, with the area of the dot and any words after it.
     pub(super) fn dots(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
-        self.labels_and_dots().filter(|(_, area)| area.width == 1)
+        self.labels_and_dots().filter(|(_, area)| self.is_dot(*area))
+    }
+
+    fn is_dot(&self, area: Rect) -> bool {
+        self.buf[area.as_position()].symbol() == "●"
     }
 
     fn labels_and_dots(&self) -> impl Iterator<Item = (&Envelope, Rect)> {

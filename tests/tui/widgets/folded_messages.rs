@@ -32,12 +32,12 @@ fn is_folded(tui: &Tui) -> bool {
 }
 
 #[test]
-fn crowd_has_a_label_for_the_next_message_and_numbered_dots_for_the_rest() {
+fn crowd_has_labels_for_the_broadcast_of_the_next_message_and_numbered_dots_for_the_rest() {
     let tui = crowd();
     let screen = DrawnScreen::of(&tui);
-    let labeled = screen.labels().map(|(envelope, _)| envelope).collect_vec();
-    assert_eq!(labeled, [tui.next_message().unwrap()], "{screen}");
-    assert_eq!(screen.dots().count(), 8, "{screen}");
+    let labeled = screen.labels().map(|(envelope, _)| &envelope.message).collect_vec();
+    assert_eq!(labeled, [&tui.next_message().unwrap().message; 3], "{screen}");
+    assert_eq!(screen.dots().count(), 6, "{screen}");
     for (envelope, dot) in screen.dots() {
         let digit = tui.run_tree().digits().of(envelope).unwrap();
         assert_eq!(screen.text_in(Rect { x: dot.x - 1, ..dot }), digit.to_string(), "{screen}");
@@ -76,22 +76,21 @@ fn new_leader_keeps_the_labels_of_the_p2a_messages_that_it_has_just_sent() {
 #[test]
 fn dots_keep_their_digits_beside_a_lost_message() {
     let mut tui = crowd();
-    tui.apply("drop L1>A2").shows("lost").shows("3● 9●");
+    tui.apply("drop L0>A2 p1a(0.0)").shows("lost").shows("6● 9●");
 }
 
 #[test]
-fn only_messages_that_share_an_acceptor_fold_and_folding_does_not_flicker() {
+fn only_messages_at_the_acceptors_fold_and_folding_does_not_flicker() {
     let mut tui = sandbox();
     tui.press("> v");
     let mut folded = Vec::new();
-    for _ in 0..25 {
+    for _ in 0..40 {
         folded.push(is_folded(tui.press("space")));
         let messages = tui.scene().picture.messages;
         let waiting = messages.iter().filter(|message| message.state == MessageState::Deliverable);
-        let columns = waiting.clone().counts_by(|message| anchor_in_flight(message.envelope));
         for dot in waiting.filter(|message| message.prominence == Prominence::PreferablyDot) {
             let process = anchor_in_flight(dot.envelope);
-            assert!(matches!(process, ProcessId::Acceptor(_)) && columns[&process] > 1);
+            assert!(matches!(process, ProcessId::Acceptor(_)) && !dot.is_next && !dot.is_just_sent);
         }
     }
     assert_eq!(folded.into_iter().dedup().collect_vec(), [false, true, false]);
@@ -116,7 +115,7 @@ fn assert_no_message_vanishes(tui: &Tui) {
     let drawn = screen.labels().chain(screen.dots()).collect_vec();
     for (envelope, area) in &drawn {
         let text = screen.text_in(*area);
-        assert!(text == "●" || text.contains(envelope.message.kind().name()), "{screen}");
+        assert!(text.starts_with('●') || text.contains(envelope.message.kind().name()), "{screen}");
         let overlapping = drawn.iter().filter(|(_, other)| other.intersects(*area));
         assert_eq!(overlapping.count(), 1, "{screen}");
     }
@@ -212,4 +211,18 @@ fn word_delivered_never_overwrites_its_label_on_a_phone() {
 fn screen_says_how_to_unfold_the_dots_while_it_has_some() {
     crowd().shows("[↓] unfold").press("down").does_not_show("unfold");
     crowd().resize(200, 55).does_not_show("unfold");
+}
+
+#[test]
+fn lone_dot_says_as_much_as_the_wires_leave_room_for_and_can_be_clicked() {
+    let mut tui = sandbox();
+    tui.press("> p L 0").shows("3● L0 p1a  ▼");
+    tui.press("space space").shows("3● L0 p1a(0.0)");
+    tui.click_on("L0 p1a(0.0)").shows("A2 adopts ballot 0.0");
+}
+
+#[test]
+fn two_elections_are_both_spelled_out_if_one_has_just_begun_and_the_other_moves_next() {
+    assert!(!is_folded(sandbox().press("e L 0 e L 1")));
+    assert!(!is_folded(slide(25, 1).press("e L 1")));
 }

@@ -23,7 +23,7 @@ use paxoscope::tui::app::Session;
 use paxoscope::tui::scene::picture::Prominence;
 use paxoscope::tui::widgets::screens::phone;
 use ratatui::layout::{Margin, Position, Rect};
-use ratatui::style::Color;
+use ratatui::style::{Color, Modifier};
 
 use super::wires::assert_wires_are_true;
 use crate::common::screen::Tui;
@@ -65,7 +65,7 @@ impl DrawnScreen {
 }
 
 /// Asserts that the label of the delivered message names its kind, points at its receiver, and names
-/// its sender or has a trail. Returns `false` if no such label is drawn.
+/// its sender. A request may have a trail instead. Returns `false` if no such label is drawn.
 fn assert_delivery_is_named(screen: &DrawnScreen, tui: &Tui) -> bool {
     let Some(label) = screen.delivered_label() else {
         return false;
@@ -75,7 +75,8 @@ fn assert_delivery_is_named(screen: &DrawnScreen, tui: &Tui) -> bool {
     };
     let text = screen.text_in(label);
     let names_sender = text.contains(&envelope.from.to_string());
-    assert!(names_sender || assert_wires_are_true(tui).contains(envelope), "{screen}");
+    let is_reply = matches!(envelope.from, ProcessId::Acceptor(_));
+    assert!(names_sender || !is_reply && assert_wires_are_true(tui).contains(envelope), "{screen}");
     assert!(text.contains(&envelope.message.kind().to_string()), "{screen}");
     let is_pointed_out = envelope.message.is_rejection() || is_at_milestone(tui);
     assert_eq!(
@@ -283,6 +284,9 @@ fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
     let mut label_jumps = Vec::new();
     for _ in 0..presses {
         let before = DrawnScreen::of(tui);
+        // The winning p1b takes a row, and the fan of p2a messages rises once it is gone.
+        let milestone = tui.run_tree().last_step().and_then(Milestone::of);
+        let is_key_after_win = matches!(milestone, Some(Milestone::Elected(_)));
         let after = DrawnScreen::of(tui.press("space"));
         let (mut old, new) = (places(&before), places(&after));
         // A label has a fixed row only once it has a digit.
@@ -299,7 +303,9 @@ fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
         for sent in tui.run_tree().last_step().unwrap().sent_messages() {
             old.remove(sent);
         }
-        if old.iter().any(|(envelope, place)| new.get(envelope).unwrap_or(place) != place) {
+        if !is_key_after_win
+            && old.iter().any(|(envelope, place)| new.get(envelope).unwrap_or(place) != place)
+        {
             label_jumps.push(format!("{before}\n{after}"));
         }
     }
@@ -336,7 +342,10 @@ fn phone_draws_and_fills_the_next_message() {
 #[test]
 fn milestone_fills_its_cause_and_the_next_message_keeps_its_tag_apart_from_its_neighbor() {
     let mut tui = sandbox();
-    let screen = DrawnScreen::of(tui.press("v end").shows(" next  "));
+    let screen = DrawnScreen::of(tui.press("> > > c L 0 > >").shows(" next  "));
+    let (_, next) =
+        screen.labels().find(|(envelope, _)| Some(*envelope) == tui.next_message()).unwrap();
+    assert!(screen.buf[next.as_position()].modifier.contains(Modifier::BOLD), "{screen}");
     let cause = screen.delivered_label().unwrap();
     assert!(screen.is_filled(cause) && screen.text_in(cause).contains("p1b"), "{screen}");
     assert_only_next_is_filled(&screen, &tui);

@@ -7,8 +7,11 @@ use itertools::{Itertools, iproduct};
 use paxoscope::engine::protocol::{Cluster, ProcessId};
 use paxoscope::engine::sim::Envelope;
 use paxoscope::tui::app::Session;
+use paxoscope::tui::scene::Scene;
+use paxoscope::tui::widgets::{DisplayOptions, buffer_to_string, render_cluster_to_fit};
+use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
-use ratatui::style::Color;
+use ratatui::style::{Color, Style};
 
 use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{
@@ -46,7 +49,13 @@ struct Tracer {
 
 impl Tracer {
     fn new(tui: &Tui) -> Self {
-        let (screen, picture) = (DrawnScreen::of(tui), tui.scene().picture);
+        let (mut screen, picture) = (DrawnScreen::of(tui), tui.scene().picture);
+        // A reader follows a trail through the word that is written on it.
+        for Position { x, y } in screen.lane_cells("╍") {
+            if screen.text_in(Rect::new(x, y, 13, 1)) == "╍ delivered ╍" {
+                screen.buf.set_string(x, y, "╍".repeat(13), Style::new());
+            }
+        }
         let delivered = picture.messages.iter().find(|message| message.is_just_delivered());
         let delivered = delivered.map(|message| message.envelope).zip(screen.delivered_label());
         let labels = screen.labels().chain(delivered);
@@ -132,6 +141,24 @@ impl Tracer {
         }
     }
 
+    /// If the label of `envelope` shares a box with a label from or to another process, returns that
+    /// box with the move that enters it. The wires of such a race may end at their labels.
+    fn box_of_race(&self, envelope: &Envelope) -> Option<(ProcessId, Move)> {
+        let (_, label) = self.labels.iter().find(|(labeled, _)| labeled == envelope)?;
+        let ends = |sent: &Envelope| BTreeSet::from([sent.from, sent.to]);
+        let rivals = self.labels.iter().filter(|(other, area)| {
+            ends(other) != ends(envelope) && Rect { y: label.y, ..*area }.intersects(*label)
+        });
+        let shared = rivals.flat_map(|(other, _)| &ends(other) & &ends(envelope)).collect_vec();
+        let (process, area) = self
+            .boxes
+            .iter()
+            .filter(|(process, _)| shared.contains(process))
+            .filter(|(_, area)| Rect { y: label.y, ..*area }.intersects(*label))
+            .max_by_key(|(_, area)| area.y)?;
+        Some((*process, if area.y < label.y { UP } else { DOWN }))
+    }
+
     fn can_enter(&self, cell: Position, (dx, dy): Move) -> bool {
         self.label_at(cell).is_none()
             && EXITS
@@ -185,7 +212,9 @@ pub(super) fn assert_wires_are_true(tui: &Tui) -> Vec<Envelope> {
         let joins_its_messages = |(forward, backward)| {
             let ends =
                 tree.messages.iter().flat_map(|sent| [(sent.to, forward), (sent.from, backward)]);
-            tree.boxes == ends.collect() && !tree.arrowheads.contains(&backward)
+            let mut reached = tree.boxes.clone();
+            reached.extend(tree.messages.iter().filter_map(|sent| tracer.box_of_race(sent)));
+            reached == ends.collect() && !tree.arrowheads.contains(&backward)
         };
         assert!([(UP, DOWN), (DOWN, UP)].into_iter().any(joins_its_messages), "{tree:?}\n{screen}");
         let has_hub = tree.messages.iter().map(|sent| sent.from).all_equal()
@@ -219,10 +248,9 @@ fn wires_are_true_in_random_runs_of_other_clusters() {
 
 #[test]
 fn every_message_has_a_wire_on_the_first_pages_that_a_student_sees() {
-    for (id, page, messages) in [("introduction", 1, 2), ("introduction", 2, 3), ("roles", 5, 3)] {
-        let mut session = Session::lesson(&lesson(id)).unwrap();
-        session.go_to_page(page);
-        assert_eq!(assert_wires_are_true(&Tui::of(session)).len(), messages, "{id}/{page}");
+    for (id, number, messages) in [("introduction", 1, 2), ("introduction", 2, 3), ("roles", 5, 3)]
+    {
+        assert_eq!(assert_wires_are_true(&page(id, number)).len(), messages, "{id}/{number}");
     }
 }
 
@@ -254,4 +282,108 @@ fn arrow_of_a_lone_reply_stays_in_place_when_it_is_delivered() {
     let [in_flight, delivered] =
         [11, 12].map(|number| DrawnScreen::of(&slide(number, 1)).lane_cells("▲"));
     assert_eq!(in_flight, delivered);
+}
+
+fn page(id: &str, number: usize) -> Tui {
+    let mut session = Session::lesson(&lesson(id)).unwrap();
+    session.go_to_page(number);
+    Tui::of(session)
+}
+
+/// Asserts that the last step sent three messages, and that each has a wire.
+#[track_caller]
+fn assert_broadcast_fans_out(tui: &Tui) {
+    let wired = assert_wires_are_true(tui);
+    let sent = tui.run_tree().last_step().unwrap().sent_messages();
+    assert_eq!(sent.filter(|sent| wired.contains(sent)).count(), 3, "{}", tui.text());
+}
+
+#[test]
+fn leftover_messages_do_not_cost_a_new_leader_its_fan() {
+    for (width, height) in [(80, 24), (100, 30), (120, 36)] {
+        for keys in ["> p L 0", "> > > c L 0 >", "> > > c L 0 > >", "v end"] {
+            assert_broadcast_fans_out(
+                Tui::of(Session::default_sandbox()).resize(width, height).press(keys),
+            );
+        }
+        for keys in ["c L 0 >", "c L 0 > >"] {
+            assert_broadcast_fans_out(slide(32, 1).resize(width, height).press(keys));
+        }
+    }
+}
+
+#[test]
+fn winning_reply_and_the_broadcast_that_it_causes_all_have_wires() {
+    let mut rivals = sandbox();
+    rivals.press("v end");
+    for mut tui in [rivals, slide(23, 3), slide(38, 3)] {
+        assert_eq!(assert_wires_are_true(tui.shows("delivered")).len(), 4, "{}", tui.text());
+    }
+}
+
+#[test]
+fn race_between_two_leaders_has_two_wires_and_no_arrowhead_that_picks_a_winner() {
+    for tui in [page("acceptors", 13), page("leader-election", 6)] {
+        assert_eq!(assert_wires_are_true(&tui).len(), 2, "{}", tui.text());
+        assert_eq!(DrawnScreen::of(&tui).lane_cells("▼"), []);
+    }
+}
+
+#[test]
+fn request_to_the_voter_has_a_wire_after_its_neighbor_has_promised() {
+    let mut tui = sandbox();
+    tui.repeat("space", 20).press("p L 0 space space").shows("Next: A0 receives p1a");
+    assert!(assert_wires_are_true(&tui).contains(tui.next_message().unwrap()), "{}", tui.text());
+}
+
+/// Returns the boxes in `buf`, found by their corners, because a figure has no clickable areas.
+fn boxes_in(buf: &Buffer) -> Vec<Rect> {
+    let is_at =
+        |x, y, symbols: &str| buf.cell((x, y)).is_some_and(|cell| symbols.contains(cell.symbol()));
+    let box_from = |Position { x, y }| {
+        let right = (x..buf.area.right()).find(|&x| is_at(x, y, "╮┓"))?;
+        let bottom = (y..buf.area.bottom()).find(|&y| is_at(x, y, "╰┗"))?;
+        Some(Rect::new(x, y, right + 1 - x, bottom + 1 - y))
+    };
+    let has_title = |at: &Position| is_at(at.x, at.y, "╭┏") && is_at(at.x + 1, at.y, " ");
+    buf.area.positions().filter(has_title).filter_map(box_from).collect()
+}
+
+/// Returns the number of places at which a wire meets a box.
+fn count_wire_ends(buf: &Buffer) -> usize {
+    let symbol = |at| buf.cell(at).map_or(" ", |cell| cell.symbol());
+    let is_end = |at: Position, symbols: &str| {
+        let starts_label = "▲▼".contains(symbol(at))
+            && (1..=3).any(|dx| symbol(moved(at, (dx, 0))).contains(char::is_alphabetic));
+        symbols.contains(symbol(at)) && !starts_label
+    };
+    let [(_, leading_up), (_, leading_down), ..] = EXITS;
+    let ends_at = |area: Rect| {
+        let sides = [(area.y.wrapping_sub(1), leading_down), (area.bottom(), leading_up)];
+        iproduct!(area.x..area.right(), sides)
+            .filter(|&(x, (y, symbols))| is_end(Position::new(x, y), symbols))
+            .count()
+    };
+    boxes_in(buf).into_iter().map(ends_at).sum()
+}
+
+#[test]
+fn exports_and_handouts_keep_the_wires_of_the_screen() {
+    let mut losses = Vec::new();
+    let mut check = |tui: &mut Tui| {
+        let (scene, on_screen) = (tui.scene(), count_wire_ends(&tui.draw().0));
+        let (export, handout) = ((&Scene::figure(&scene), 500), (&scene, 80));
+        for (scene, max_width) in [export, handout] {
+            let figure = render_cluster_to_fit(scene, DisplayOptions::default(), max_width);
+            if count_wire_ends(&figure) < on_screen {
+                losses.push(format!("{}\n{}", tui.text(), buffer_to_string(&figure)));
+            }
+        }
+    };
+    check(&mut page("introduction", 2));
+    for keys in ["> p L 0", "v end"] {
+        check(sandbox().press(keys));
+    }
+    for_each_sampled_lesson_frame(check);
+    assert!(losses.is_empty(), "{} losses:\n{}", losses.len(), losses.join("\n"));
 }

@@ -3,6 +3,7 @@
 //!
 //! ```text
 //! 2● 5●       waiting, each after the digit key that delivers it
+//! 3● L0 p1a   waiting alone, with as many words as fit
 //! +●●         waiting, without digits
 //! ▿●● held    can't be delivered
 //! held ●●▹║   held by the wall, ║, of a partition
@@ -79,6 +80,24 @@ impl<'a> Dots<'a> {
             .map(|format| self.format(format))
             .find(|row| row.width() <= width)
             .unwrap_or_else(|| self.format(CountOnly))
+    }
+
+    /// Returns the ways to write the dots with words, the longest first. A lone dot that can be
+    /// delivered names its message.
+    pub(super) fn wordings(&self, format: DotFormat) -> Vec<DotRow<'a>> {
+        let after_last_dot = |words: String| {
+            let mut row = self.format(format);
+            if let Some((dot, _)) = row.pieces.last_mut() {
+                dot.content.to_mut().push_str(&words);
+            }
+            row
+        };
+        match self.labels[..] {
+            [lone] if lone.message.is_deliverable() && lone.message.merged_slots.is_empty() => {
+                lone.words_for_dot().map(after_last_dot).into()
+            }
+            _ => vec![self.format(format)],
+        }
     }
 
     fn format(&self, format: DotFormat) -> DotRow<'a> {

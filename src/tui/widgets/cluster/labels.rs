@@ -98,6 +98,8 @@ pub(super) struct PlacedLabel {
     click_target: Option<ClickTarget>,
     pub(super) area: Rect,
     line: Line<'static>,
+    /// Whether the label has a tag that didn't fit.
+    pub(super) lacks_tag: bool,
 }
 
 /// One way to write a label.
@@ -127,6 +129,8 @@ enum NamedEnds {
 enum Contents {
     /// The message, with the pvalues of a p1b.
     WithPvalues(Detail),
+    /// The message without spaces, and with no brackets around the pvalues.
+    WithBarePvalues,
     /// The message, with only the commands of the pvalues.
     WithShortPvalues(Detail),
     /// The message, with only the number of pvalues.
@@ -138,6 +142,11 @@ enum Contents {
 impl MessageLabel<'_> {
     pub(super) fn is_highlighted(self) -> bool {
         matches!(self.message.prominence, Prominence::Highlighted | Prominence::MilestoneSubject)
+    }
+
+    /// Returns `true` if the anchor is the sender, as for an acceptor's reply.
+    pub(super) fn is_at_sender(self) -> bool {
+        self.anchor == self.message.envelope.from
     }
 
     /// Returns the digit that delivers the message, if digits are shown.
@@ -158,13 +167,19 @@ impl MessageLabel<'_> {
         self.width_of(self.shortest_ends(), contents) + display_width(&self.required_tag())
     }
 
+    /// Returns the width below which the label has to drop some of the message's contents.
+    pub(super) fn min_complete_width(self) -> u16 {
+        self.width_of(self.shortest_ends(), Contents::WithBarePvalues)
+            + display_width(&self.required_tag())
+    }
+
     /// Returns the width of the label in the lecture's notation, without its tag.
     pub(super) fn full_width(self) -> u16 {
         self.width_of(self.ends_to_try()[0], Contents::WithPvalues(Detail::Full))
     }
 
     /// Like [`Self::compact_width`], but with the tag even if it is optional.
-    pub(super) fn compact_width_with_tag(self) -> u16 {
+    fn compact_width_with_tag(self) -> u16 {
         let contents = Contents::WithPvalues(Detail::Compact);
         self.width_of(self.shortest_ends(), contents) + display_width(&self.tag())
     }
@@ -216,7 +231,12 @@ impl MessageLabel<'_> {
         // An optional tag must not push out any of the contents.
         let has_room_for_tag = self.compact_width_with_tag() <= room.width;
         let tag = if has_room_for_tag { self.tag() } else { self.required_tag() };
-        let text_width = room.width.saturating_sub(display_width(&tag));
+        let lacks_tag = tag != self.tag();
+        // Without a fill, only a wider gap shows which label the word "next" belongs to.
+        let has_gap = self.message.prominence == Prominence::Next
+            && !tag.is_empty()
+            && self.compact_width_with_tag() < room.width;
+        let text_width = room.width.saturating_sub(display_width(&tag) + u16::from(has_gap));
         let text = self.longest_text_within(text_width);
         let spare_width = text_width.saturating_sub(display_width(&text));
 
@@ -232,7 +252,16 @@ impl MessageLabel<'_> {
             click_target: self.message.is_in_flight().then_some(click_target),
             area: Rect { width, ..room },
             line,
+            lacks_tag,
         }
+    }
+
+    /// Returns the words that may follow the message's dot, the longest first.
+    pub(super) fn words_for_dot(self) -> [String; 3] {
+        let from = self.message.envelope.from;
+        let contents = self.contents_text(Contents::WithPvalueCount(Detail::Compact));
+        let kind = self.contents_text(Contents::KindOnly);
+        [format!(" {from} {contents}"), format!(" {from} {kind}"), format!(" {kind}")]
     }
 
     fn longest_text_within(self, width: u16) -> String {
@@ -300,13 +329,14 @@ impl MessageLabel<'_> {
     /// Returns the wordings in order of preference.
     ///
     /// A label first gives up the spaces in its contents, then the names of its ends, then the
-    /// ballots and slots of a p1b's pvalues, then their commands, and last its note.
+    /// brackets around a p1b's pvalues, their ballots and slots, their commands, and last its note.
     fn wordings(self) -> Vec<Wording> {
-        use Contents::{WithPvalueCount, WithPvalues, WithShortPvalues};
+        use Contents::{WithBarePvalues, WithPvalueCount, WithPvalues, WithShortPvalues};
         use Detail::{Compact, Full, Minimal};
         /// Each group has the same information, with and without spaces.
-        const CONTENTS: [&[Contents]; 4] = [
+        const CONTENTS: [&[Contents]; 5] = [
             &[WithPvalues(Full), WithPvalues(Compact)],
+            &[WithBarePvalues],
             &[WithShortPvalues(Full), WithShortPvalues(Compact)],
             &[WithPvalueCount(Full), WithPvalueCount(Compact)],
             &[WithPvalueCount(Minimal)],
@@ -353,7 +383,9 @@ impl MessageLabel<'_> {
         use NamedEnds::{Both, Neither, Sender};
         let is_at_receiver = self.anchor == self.message.envelope.to;
         if self.message.is_just_delivered() {
-            return if self.relies_on_wire { &[Both, Sender, Neither] } else { &[Both, Sender] };
+            // A reply has left its sender's column, and may now stand above another acceptor.
+            let may_omit_sender = self.relies_on_wire && is_at_receiver;
+            return if may_omit_sender { &[Both, Sender, Neither] } else { &[Both, Sender] };
         }
         if self.message.is_held() && !is_at_receiver {
             // Always name the receiver, because that is the process that the message can't reach.
@@ -392,7 +424,7 @@ impl MessageLabel<'_> {
     }
 
     fn contents_text(self, contents: Contents) -> String {
-        use Contents::{KindOnly, WithPvalueCount, WithPvalues, WithShortPvalues};
+        use Contents::{KindOnly, WithBarePvalues, WithPvalueCount, WithPvalues, WithShortPvalues};
         let message = &self.message.envelope.message;
         let merged_slots = &self.message.merged_slots;
         let notation = |detail| Notation { detail, ..self.picture.notation };
@@ -406,6 +438,10 @@ impl MessageLabel<'_> {
             WithPvalues(detail) => {
                 notation(detail).message_with_max_pvalues(message, MAX_LISTED_PVALUES)
             }
+            WithBarePvalues => self
+                .contents_text(WithPvalues(Detail::Compact))
+                .replace("[⟨", "⟨")
+                .replace("⟩]", "⟩"),
             WithShortPvalues(detail) => notation(detail).message_with_short_pvalues(message),
             WithPvalueCount(detail) => notation(detail).message_with_max_pvalues(message, 0),
         }
@@ -466,8 +502,8 @@ impl MessageLabel<'_> {
             (_, MessageState::JustLost) => FAULT,
             _ if is_rejection => FAULT.patch(BOLD),
             (_, MessageState::JustDelivered) => message_style(envelope, None),
-            (Prominence::PreferablyDot, _)
-            | (_, MessageState::LinkCut | MessageState::ReceiverDown) => DIM,
+            (_, MessageState::LinkCut | MessageState::ReceiverDown) => DIM,
+            (Prominence::Next, _) if self.picture.is_interactive => BOLD,
             (_, MessageState::Deliverable) => PLAIN,
         }
     }

@@ -9,12 +9,13 @@ use itertools::Itertools;
 use ratatui::layout::Rect;
 
 use super::layout::{ClusterLayout, LaneAndTextRows};
-use super::stack::LabelSpot;
+use super::stack::LabelInColumn;
 use crate::engine::narration::ProcessGroup;
 use crate::tui::scene::picture::ClusterPicture;
 
-/// The extra rows that a lane of an exported figure gets for wires, the lines between the boxes.
-const WIRE_ROWS: u16 = 2;
+/// The extra rows that a lane of an exported figure gets for wires, the lines between the boxes:
+/// two in which wires turn, and one for their arrowheads.
+const WIRE_ROWS: u16 = 3;
 /// On screen, a lane asks for no more rows than this. Messages without a row are drawn as dots.
 const MAX_NEEDED_LANE_ROWS: u16 = 3;
 
@@ -26,8 +27,8 @@ pub(super) fn needed_rows_on_screen(draft: &ClusterLayout<'_>) -> NeededRowsByRo
     for placed_node in &draft.nodes {
         // A lane that is in use gets at least one row, even if no measured step used it: a student
         // may stray from a task's solution.
-        let is_in_lane = |spot: LabelSpot<'_>| spot.column.lane.y == placed_node.lane.y;
-        let is_lane_used = draft.picture.is_free_play || LabelSpot::all(draft).any(is_in_lane);
+        let is_in_lane = |entry: LabelInColumn<'_>| entry.column.lane.y == placed_node.lane.y;
+        let is_lane_used = draft.picture.is_free_play || LabelInColumn::all(draft).any(is_in_lane);
         if let Some(role) = ProcessGroup::of_process(placed_node.process) {
             let need = needs.entry(role).or_default();
             need.lane =
@@ -55,9 +56,9 @@ fn needed_rows_for<'a>(
         let opens_exercise = index == 0 && draft.picture.is_on_exercise_page;
         let layout = ClusterLayout { picture, ..draft.clone() };
         let (delivered, waiting): (Vec<_>, Vec<_>) =
-            LabelSpot::all(&layout).partition(|spot| spot.label.message.is_just_delivered());
+            LabelInColumn::all(&layout).partition(|entry| entry.label.message.is_just_delivered());
         let mut choices = waiting.clone();
-        choices.retain(|spot| opens_exercise && spot.label.message.is_deliverable());
+        choices.retain(|entry| opens_exercise && entry.label.message.is_deliverable());
         for placed_node in &layout.nodes {
             let (Some(role), Some(node)) =
                 (ProcessGroup::of_process(placed_node.process), picture.node(placed_node.process))
@@ -66,7 +67,7 @@ fn needed_rows_for<'a>(
             };
             // A delivered message may reach across several columns, so it needs a row of its own.
             let has_delivered =
-                delivered.iter().any(|spot| spot.column.lane.y == placed_node.lane.y);
+                delivered.iter().any(|entry| entry.column.lane.y == placed_node.lane.y);
             let need = needs.entry(role).or_default();
             *need = need.max(LaneAndTextRows {
                 lane: tallest_stack(&waiting, placed_node.lane)
@@ -79,8 +80,8 @@ fn needed_rows_for<'a>(
     needs
 }
 
-/// Returns the largest number of `spots` that share a column in the rows of `lane`.
-fn tallest_stack(spots: &[LabelSpot<'_>], lane: Rect) -> u16 {
-    let columns = spots.iter().map(|spot| spot.column.area).filter(|column| column.y == lane.y);
+/// Returns the largest number of `labels` that share a column in the rows of `lane`.
+fn tallest_stack(labels: &[LabelInColumn<'_>], lane: Rect) -> u16 {
+    let columns = labels.iter().map(|entry| entry.column.area).filter(|column| column.y == lane.y);
     columns.counts().into_values().max().unwrap_or(0) as u16
 }

@@ -3,19 +3,20 @@
 //!
 //! ```text
 //! ╰────────────────────────╯
-//!  ▲ p1b(0.0,[]) delivered ╰─────────╮
-//!  ╏                         2▾ L0→A1 p1a(0.0)
+//!  ▲ A0 p1b(0.0,[])       ╰─────────╮
+//!  ╏  delivered              2▾ L0→A1 p1a(0.0)
 //!  ╏                                 ▼
 //! ╭ Acceptor A0 ───────────╮╭ Acceptor A1 ────╮
 //! ```
 //!
 //! There are four passes, each of which takes the room that the earlier ones have left:
 //!
-//! 1. The waiting messages get rows, in a [`Stack`] for each column.
-//! 2. The delivered message is put at its receiver. If it is important and finds no room, its place
-//!    is reserved and the first pass is repeated.
+//! 1. The delivered message gets a spot at its receiver: see [`delivered_spot`]. It never moves
+//!    from there, but is left out if it is unimportant and a waiting message needs the room.
+//! 2. The waiting messages get rows, in a [`Stack`] for each column.
 //! 3. The wires are routed around the labels and dots.
-//! 4. A label that has a wire to itself may drop what the wire shows.
+//! 4. The words are fitted to the wires. The delivered label and the dots say more if there is
+//!    room, and a label that has a wire to itself may drop what the wire shows.
 //!
 //! A step is taken at once, and animated afterward. While its message travels, the screen shows the
 //! state before the step.
@@ -24,18 +25,25 @@ use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect};
 
-use super::dots::{DotFormat, DotRow, Dots};
-use super::labels::{MessageLabel, PlacedLabel};
+use super::dots::{DotFormat, Dots};
+use super::labels::{Direction, MessageLabel, PlacedLabel};
 use super::layout::ClusterLayout;
 use super::router::{Route, middle, widen};
-use super::stack::{LabelSpot, Stack};
+use super::stack::{DotSpot, LabelInColumn, LabelSpot, Stack};
 use super::wires::{Wire, draw_wires, route_wires};
 use crate::tui::scene::picture::{MessageView, Motion, Prominence};
 use crate::tui::widgets::ClickAreas;
+use crate::tui::widgets::text::display_width;
 
 /// The blank columns that a delivered label leaves before the next wire if it can. Any closer, the
 /// word "delivered" would seem to be about that wire's message.
 const GAP_AFTER_DELIVERED: u16 = 4;
+/// How far "delivered" stays from other labels if it is apart from its own. Any closer, it would
+/// read as their first word.
+const MARGIN_AROUND_LOOSE_TAG: Margin = Margin::new(8, 0);
+/// The columns at the end of a box that a wire needs to start beside a label: the box's corner, the
+/// wire and a blank.
+const PORT_WIDTH: u16 = 3;
 /// In an animation, a move by one row takes as long as a move by this many columns. Otherwise a
 /// label would cross the lane too fast to be seen.
 const COLUMN_MOVES_PER_ROW_MOVE: usize = 4;
@@ -44,98 +52,114 @@ const COLUMN_MOVES_PER_ROW_MOVE: usize = 4;
 pub(super) struct MessageLayer<'a> {
     layout: &'a ClusterLayout<'a>,
     spots: Vec<LabelSpot<'a>>,
-    dots: Vec<(DotRow<'a>, Rect)>,
+    dots: Vec<DotSpot<'a>>,
 }
 
 /// Placing labels and dots.
 impl<'a> MessageLayer<'a> {
     pub(super) fn new(layout: &'a ClusterLayout<'a>) -> Self {
-        let mut waiting: Vec<_> = LabelSpot::all(layout).collect();
+        let mut waiting = LabelInColumn::all(layout).collect_vec();
         // A picture lists its delivered message last.
-        let delivered = waiting
-            .pop_if(|spot| spot.label.message.is_just_delivered())
-            .and_then(|spot| move_to_receiver(layout, spot));
-        let place_waiting_around =
-            |reserved| Self::with_waiting_messages(layout, waiting.clone(), reserved);
-        let (mut layer, mut displaced) = place_waiting_around(Rect::ZERO);
-        if let Some(spot) =
-            delivered.filter(|spot| layer.room_to_the_right(spot).width < spot.area.width)
-        {
-            let (rearranged, displaced_by_delivery) = place_waiting_around(spot.area);
-            let should_waiting_labels_make_way = match spot.label.message.prominence {
-                Prominence::Highlighted => true,
-                Prominence::MilestoneSubject | Prominence::ImportantDelivery => {
-                    spot.column.lane.height > 1
-                }
-                Prominence::DeliveredByUser => rearranged.spots.len() >= layer.spots.len(),
-                _ => false,
-            };
-            if should_waiting_labels_make_way {
-                (layer, displaced) = (rearranged, displaced_by_delivery);
-            }
+        let delivered = waiting.pop_if(|entry| entry.label.message.is_just_delivered());
+        let delivered = delivered.and_then(|entry| delivered_spot(layout, entry, &waiting));
+        waiting.sort_by_key(|entry| entry.column.area.as_position());
+
+        let layer = Self::arrange(layout, &waiting, delivered, Rect::ZERO);
+        let Some(delivered) = delivered else {
+            return layer;
+        };
+        let layer = layer.making_way_for(delivered, &waiting).unwrap_or(layer);
+        layer.making_way_for_broadcast(delivered, &waiting).unwrap_or(layer)
+    }
+
+    /// Places the `waiting` messages, which are sorted by column, in all rows that don't touch
+    /// `reserved`. Then adds the `delivered` message if it fits.
+    fn arrange(
+        layout: &'a ClusterLayout<'a>,
+        waiting: &[LabelInColumn<'a>],
+        delivered: Option<LabelSpot<'a>>,
+        reserved: Rect,
+    ) -> Self {
+        let mut layer = Self { layout, spots: Vec::new(), dots: Vec::new() };
+        let mut dots_without_row = Dots::default();
+        for column in waiting.chunk_by(|first, second| first.column.area == second.column.area) {
+            let stack = Stack::new(column.to_vec(), reserved, layout.has_rows_to_spare);
+            layer.spots.extend(stack.spots);
+            layer.dots.extend(stack.dots);
+            dots_without_row.append(stack.dots_without_row);
         }
-        if let Some(spot) = delivered {
-            layer.add_delivered(spot, &displaced);
+        let Some(mut delivered) = delivered else {
+            return layer;
+        };
+        let room = layer.room_to_the_right(&delivered);
+        if !dots_without_row.is_empty() {
+            delivered.area = room;
+            layer.dots.push(delivered.share_row_with(&dots_without_row, DotFormat::WithWords));
+            layer.spots.push(delivered);
+        } else if delivered.label.fits(room.width) {
+            delivered.area = delivered.area.intersection(room);
+            layer.spots.push(delivered);
         }
         layer
     }
 
-    /// Places the waiting messages in all rows that don't touch `reserved`. Also returns the
-    /// *displaced* messages: those for which `reserved` leaves no row in their column.
-    fn with_waiting_messages(
-        layout: &'a ClusterLayout<'a>,
-        mut spots: Vec<LabelSpot<'a>>,
-        reserved: Rect,
-    ) -> (Self, Dots<'a>) {
-        let mut layer = Self { layout, spots: Vec::new(), dots: Vec::new() };
-        spots.sort_by_key(|spot| spot.column.area.as_position());
-        let mut displaced = Dots::default();
-        for column in spots.chunk_by(|first, second| first.column.area == second.column.area) {
-            let stack = Stack::new(column.to_vec(), reserved, layout.has_rows_to_spare);
-            layer.spots.extend(stack.spots);
-            layer.dots.extend(stack.dots);
-            displaced.append(stack.dots_without_row);
+    /// Moves the waiting messages out of the spot of the `delivered` one. Returns `None` if none is
+    /// in its way, or if it isn't important enough.
+    fn making_way_for(
+        &self,
+        delivered: LabelSpot<'a>,
+        waiting: &[LabelInColumn<'a>],
+    ) -> Option<Self> {
+        if self.room_to_the_right(&delivered).width >= delivered.area.width {
+            return None;
         }
-        (layer, displaced)
-    }
-
-    /// Adds the `delivered` message if it fits. The messages that it has `displaced` follow it as
-    /// dots.
-    fn add_delivered(&mut self, mut delivered: LabelSpot<'a>, displaced: &Dots<'a>) {
-        let room = self.room_to_the_right(&delivered);
-        if !displaced.is_empty() {
-            delivered.area = room;
-            self.dots.push(delivered.share_row_with(displaced, DotFormat::WithWords));
-            self.spots.push(delivered);
-        } else if delivered.label.fits(room.width) {
-            delivered.area = self.delivered_label_area(&delivered, room);
-            self.spots.push(delivered);
-        }
-    }
-
-    /// Returns the part of `room` that wires have to leave to the label of a delivered message.
-    fn delivered_label_area(&self, spot: &LabelSpot<'_>, room: Rect) -> Rect {
-        let (column, needed) = (spot.column, spot.area.intersection(room));
-        let Some([_, hub]) = column.own_box_and_hub(self.layout, spot.label.message.envelope)
-        else {
-            return needed;
+        let rearranged = Self::arrange(self.layout, waiting, Some(delivered), delivered.area);
+        let is_worth_it = match delivered.label.message.prominence {
+            Prominence::Highlighted => true,
+            Prominence::MilestoneSubject | Prominence::ImportantDelivery => {
+                delivered.column.lane.height > 1
+            }
+            Prominence::DeliveredByUser => {
+                rearranged.other_spots(&delivered).count() >= self.other_spots(&delivered).count()
+            }
+            _ => false,
         };
-        let center = middle(column.area);
-        let before_next_wire = room.right().min(center + column.area.width - GAP_AFTER_DELIVERED);
-        // On a slide with one leader above one acceptor, a reply has no other wire to make way for.
-        let is_lone_reply = self.spots.is_empty() && middle(hub) == center;
-        if !spot.is_at_sender() || is_lone_reply {
-            // An arrow that has its column to itself points as close to the middle as it can.
-            let has_own_arrow = column.lane.height > 2 && !self.shares_column(spot);
-            let x = center.min(before_next_wire.saturating_sub(needed.width)).max(needed.x);
-            return if has_own_arrow { Rect { x, ..needed } } else { needed };
+        is_worth_it.then_some(rearranged)
+    }
+
+    /// If the delivered `reply` has caused a broadcast, frees the end of its receiver's box and the
+    /// lane's second row for the wires. Returns `None` unless that gains wires, and costs no label
+    /// any of its contents.
+    ///
+    /// ```text
+    ///  ┏╍╍╍╍╍╍╍╍╍╍╍╍╍╍▲ A0 p1b(0.1,[⟨0.0,1,A⟩]) │
+    ///  ╏        ╭─────────────────────┬─────────╯
+    ///  ╏ 1▾ p2a(⟨0.1,1,A⟩)     2▾ p2a(⟨0.1,1,A⟩)
+    /// ```
+    fn making_way_for_broadcast(
+        &self,
+        mut reply: LabelSpot<'a>,
+        waiting: &[LabelInColumn<'a>],
+    ) -> Option<Self> {
+        let lane = reply.column.lane;
+        let has_caused_broadcast = reply.label.direction == Direction::Up
+            && waiting
+                .iter()
+                .any(|entry| entry.column.lane == lane && entry.label.message.is_just_sent);
+        if !has_caused_broadcast {
+            return None;
         }
-        // A reply claims room for the word "delivered", unless the requests that are still in
-        // flight would then have no port on the hub, or no way to the next column.
-        let on_wire = MessageLabel { relies_on_wire: true, ..spot.label };
-        let with_tag = needed.union(Rect { width: on_wire.compact_width_with_tag(), ..needed });
-        let leaves_port = with_tag.right() + 2 < hub.right();
-        if leaves_port && with_tag.right() <= before_next_wire { with_tag } else { needed }
+        let receiver = self.layout.box_and_lane(reply.label.message.envelope.to)?.box_area;
+        let width_before_port = receiver.right().saturating_sub(reply.area.x + PORT_WIDTH);
+        reply.area.width = reply.area.width.min(width_before_port);
+        let rearranged =
+            Self::arrange(self.layout, waiting, Some(reply), Rect { height: 2, ..lane });
+
+        let is_complete = |spot: &LabelSpot<'_>| spot.label.min_complete_width() <= spot.area.width;
+        let is_better = rearranged.spots.len() == self.spots.len()
+            && rearranged.spots.iter().filter(|spot| spot.column.lane == lane).all(is_complete)
+            && rearranged.labels_and_wires().1.len() > self.labels_and_wires().1.len();
+        is_better.then_some(rearranged)
     }
 
     /// Returns `true` if another label waits in the column of `spot`.
@@ -173,27 +197,49 @@ impl<'a> MessageLayer<'a> {
     }
 
     fn dot_areas(&self) -> impl Iterator<Item = Rect> {
-        self.dots.iter().map(|(_, area)| *area)
+        self.dots.iter().map(|dots| dots.area)
     }
 }
 
-/// Moves the `spot` of a delivered message, so that the label's arrowhead touches the receiver.
-fn move_to_receiver<'a>(
+/// Returns the spot of the `delivered` message, in which the label's arrowhead touches the receiver.
+///
+/// The label starts at the left edge of its column, where its wire can pass the `waiting` labels.
+/// If it has the column to itself, it starts near the middle, where its wire was before.
+fn delivered_spot<'a>(
     layout: &ClusterLayout<'_>,
-    mut spot: LabelSpot<'a>,
+    delivered: LabelInColumn<'a>,
+    waiting: &[LabelInColumn<'_>],
 ) -> Option<LabelSpot<'a>> {
-    let (column, rows) = (spot.column, spot.column.rows());
-    let row = if spot.is_at_sender() { rows.last()? } else { rows.first()? };
-    let mut area = Rect::new(column.gutter_x(), row.y, spot.label.compact_width(), 1);
-    if spot.is_at_sender()
-        && let Some([_, receiver]) = column.own_box_and_hub(layout, spot.label.message.envelope)
-        && (!(receiver.x..receiver.right() - 1).contains(&area.x)
-            || area.right() > column.lane.right())
-    {
-        area.x = receiver.x + 1;
+    let LabelInColumn { label, column, .. } = delivered;
+    let (rows, lane, width) = (column.rows(), column.lane, label.compact_width());
+    let y = if label.is_at_sender() { rows.last()?.y } else { rows.first()?.y };
+    let spot_at = |x| Some(delivered.at(Rect::new(x, y, width, 1).intersection(lane)));
+    let (edge, center) = (column.gutter_x(), middle(column.area));
+    let Some([_, hub]) = column.own_box_and_hub(layout, label.message.envelope) else {
+        return spot_at(edge);
+    };
+
+    // On a slide with one leader above one acceptor, a reply has no other wire to make way for.
+    let is_lone_reply = waiting.is_empty() && middle(hub) == center;
+    if !label.is_at_sender() || is_lone_reply {
+        if lane.height <= 2 || waiting.iter().any(|other| other.column.area == column.area) {
+            return spot_at(edge);
+        }
+        let before_next_wire = lane.right().min(center + column.area.width - GAP_AFTER_DELIVERED);
+        return spot_at(center.min(before_next_wire.saturating_sub(width)).max(edge));
     }
-    spot.area = area.intersection(column.lane);
-    Some(spot)
+
+    // A reply has crossed the lane, so it has to start below the hub. If A1 has replied and the
+    // request to A0 is next, that request's wire starts on the reply's left.
+    let is_next_on_the_left = waiting.iter().any(|other| {
+        other.label.message.is_next
+            && other.label.message.envelope.from == label.message.envelope.to
+            && other.column.lane == lane
+            && other.column.area.x < column.area.x
+    });
+    let x = if is_next_on_the_left { edge.max(hub.x + PORT_WIDTH) } else { edge };
+    let fits_below_hub = (hub.x..hub.right() - 1).contains(&x) && x + width <= lane.right();
+    spot_at(if fits_below_hub { x } else { hub.x + 1 })
 }
 
 /// Returns the start of `row`, up to one blank before the first of the `obstacles` in it.
@@ -207,17 +253,20 @@ fn cut_before(row: Rect, obstacles: impl Iterator<Item = Rect>) -> Rect {
 
 /// Routing, wording and drawing.
 impl<'a> MessageLayer<'a> {
-    pub(super) fn draw(self, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        let labels = self.spots.iter().map(|spot| self.place_label(spot)).collect_vec();
-        let wires = self.route_wires_around(&labels);
-        draw_wires(&wires, buf);
-        for (dots, area) in &self.dots {
-            dots.draw(*area, buf, clicks);
-        }
+    pub(super) fn draw(mut self, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        let (labels, wires) = self.labels_and_wires();
+        let labels = self.spots.iter().zip(labels);
+        let labels =
+            labels.map(|(spot, label)| self.adapt_to_wires(spot, label, &wires)).collect_vec();
+        self.add_words_to_dots(&labels, &wires);
 
+        draw_wires(&wires, buf);
+        self.draw_tag_on_trail(&labels, &wires, buf);
+        for dots in &self.dots {
+            dots.row.draw(dots.area, buf, clicks);
+        }
         let mut moving_labels = Vec::new();
         for (spot, label) in self.spots.iter().zip(labels) {
-            let label = self.adapt_to_wires(spot, label, &wires);
             if let Some(message) = self.moving_message(spot.label.message)
                 && let Some(moving) = self.place_moving_label(spot, &label, &message, &wires)
             {
@@ -235,14 +284,57 @@ impl<'a> MessageLayer<'a> {
         }
     }
 
-    /// Routes the wires, given the label that has been placed in each spot.
-    fn route_wires_around(&self, labels: &[PlacedLabel]) -> Vec<Wire<'a>> {
-        let occupied = self.spots.iter().zip(labels).map(|(spot, label)| {
+    /// Returns the label in each spot, and the wires that fit around them.
+    fn labels_and_wires(&self) -> (Vec<PlacedLabel>, Vec<Wire<'a>>) {
+        let labels = self.spots.iter().map(|spot| self.place_label(spot)).collect_vec();
+        let occupied = self.spots.iter().zip(&labels).map(|(spot, label)| {
             // A delivered label is worded again later, in the room that the wires leave.
-            if spot.label.message.is_just_delivered() { *spot } else { spot.with_area(label.area) }
+            (spot, if spot.label.message.is_just_delivered() { spot.area } else { label.area })
         });
-        let occupied = occupied.filter(|spot| !spot.area.is_empty()).collect_vec();
-        route_wires(self.layout, &occupied, self.dot_areas())
+        let occupied = occupied.filter(|(_, area)| !area.is_empty()).collect_vec();
+        let wires = route_wires(self.layout, &occupied, self.dot_areas());
+        (labels, wires)
+    }
+
+    fn add_words_to_dots(&mut self, labels: &[PlacedLabel], wires: &[Wire<'_>]) {
+        let segments = wires.iter().flat_map(|wire| wire.route.segments());
+        let obstacles = chain(labels.iter().map(|label| label.area), segments).collect_vec();
+        for dots in &mut self.dots {
+            dots.add_words(&obstacles);
+        }
+    }
+
+    /// If the delivered label has no room for "delivered", writes the word on its wire or beside it,
+    /// at most one row from the label. Any further, it would seem to be about another label.
+    fn draw_tag_on_trail(&self, labels: &[PlacedLabel], wires: &[Wire<'_>], buf: &mut Buffer) {
+        let (trails, others): (Vec<_>, Vec<_>) =
+            wires.iter().partition(|wire| wire.label.message.is_just_delivered());
+        // The delivered message has the last spot.
+        let ([trail], Some(spot), Some(PlacedLabel { lacks_tag: true, .. })) =
+            (&trails[..], self.spots.last(), labels.last())
+        else {
+            return;
+        };
+        let obstacles = chain!(
+            labels.iter().map(|label| label.area),
+            labels.iter().dropping_back(1).map(|label| label.area.outer(MARGIN_AROUND_LOOSE_TAG)),
+            self.dot_areas(),
+            others.iter().flat_map(|wire| wire.route.segments()),
+            trail.route.segments().filter(|segment| segment.width == 1),
+        )
+        .collect_vec();
+        let is_free = |area: Rect| {
+            area.y.abs_diff(spot.area.y) <= 1
+                && area.right() <= spot.column.lane.right()
+                && !obstacles.iter().any(|obstacle| obstacle.intersects(area))
+        };
+        let text = format!("{} ", trail.label.tag());
+        let area_after = |cell: Position| Rect::new(cell.x + 2, cell.y, display_width(&text), 1);
+        if let Some(area) =
+            trail.route.cells().into_iter().map(area_after).find(|area| is_free(widen(*area)))
+        {
+            buf.set_string(area.x, area.y, text, trail.style());
+        }
     }
 
     /// Fits a label into its `spot`. If it ends in a tag such as "next", it may spill to the right.
@@ -317,12 +409,13 @@ impl<'a> MessageLayer<'a> {
         };
         let resting_area = label.area;
 
-        let route = match wire_of(spot, wires) {
-            Some(wire) => wire.route,
-            None => self.direct_route(spot)?,
-        };
+        let direct = self.direct_route(spot)?;
+        // In a race, a wire ends at its label, and doesn't lead on to the box.
+        let crosses_lane = |route: &Route| route.foot.y == direct.foot.y;
+        let route =
+            wire_of(spot, wires).map(|wire| wire.route).filter(crosses_lane).unwrap_or(direct);
         let mut path = route.cells();
-        if spot.is_at_sender() {
+        if spot.label.is_at_sender() {
             path.reverse();
         }
         let resting_point = Position::new(route.foot.x, resting_area.y);

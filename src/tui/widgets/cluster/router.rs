@@ -60,6 +60,8 @@ pub(super) enum LabelPlace {
     Port,
     /// The label's first cell is the foot.
     Foot,
+    /// The route turns into the label's row, and ends at the label instead of the leaf.
+    Side,
 }
 
 /// The path of an edge: from the port to the bus, along the bus, and along a branch to the foot.
@@ -68,7 +70,7 @@ pub(super) struct Route {
     /// The cell next to the hub.
     pub(super) port: Position,
     bus_y: u16,
-    /// The cell next to the leaf.
+    /// The cell next to the leaf or, with [`LabelPlace::Side`], an end of the label.
     pub(super) foot: Position,
     /// If the branch runs beside the label, the cell of the label to which a tick leads.
     tick_end: Option<Position>,
@@ -110,12 +112,13 @@ impl<'a> Router<'a> {
             Route { port, bus_y, foot, tick_end: None }
         };
 
+        let branch_rows = area_between(Position::new(port_x, bus_y), route_to(port_x).foot);
         let mut routes: Vec<Route> = Vec::new();
         for edge in &tree.edges {
             // Edges to the same leaf share a branch.
             let foot_xs = match routes.iter().find(|route| faces(edge.leaf, route.foot.x)) {
                 Some(earlier) => vec![earlier.foot.x],
-                None => self.foot_xs(tree, edge),
+                None => self.foot_xs(tree, edge, branch_rows),
             };
             let mut candidates = foot_xs.into_iter().filter_map(|x| route_to(x).attached_to(edge));
             routes.push(candidates.find(|route| {
@@ -130,7 +133,7 @@ impl<'a> Router<'a> {
         if let Some(edge) = tree.edges.iter().find(|edge| edge.label_place == LabelPlace::Port) {
             return vec![edge.label.x];
         }
-        let feet = tree.edges.iter().flat_map(|edge| self.foot_xs(tree, edge));
+        let feet = tree.edges.iter().flat_map(|edge| self.foot_xs(tree, edge, self.lane));
         let in_line_with_foot = feet.filter(|&x| faces(tree.hub, x)).collect_vec();
         let snapped = tree.standard_port_xs().map(|x| {
             let near = in_line_with_foot.iter().find(|foot_x| foot_x.abs_diff(x) <= SNAP_DISTANCE);
@@ -141,21 +144,24 @@ impl<'a> Router<'a> {
         if has_one_leaf { chain(in_line_with_foot, snapped).collect() } else { snapped.into() }
     }
 
-    /// Returns the places to try for the foot of `edge`, the best first.
-    fn foot_xs(&self, tree: &Tree, edge: &Edge) -> Vec<u16> {
+    /// Returns the places to try for the foot of `edge`, the best first, if its branch crosses `rows`.
+    fn foot_xs(&self, tree: &Tree, edge: &Edge, rows: Rect) -> Vec<u16> {
         let mut xs = match edge.label_place {
-            LabelPlace::Branch => self.middle_or_detours(tree, edge),
-            LabelPlace::Port => chain([edge.label.x], self.middle_or_detours(tree, edge)).collect(),
+            LabelPlace::Branch => self.middle_or_detours(tree, edge, rows),
+            LabelPlace::Port => {
+                chain([edge.label.x], self.middle_or_detours(tree, edge, rows)).collect()
+            }
             LabelPlace::Foot => vec![edge.label.x],
+            LabelPlace::Side => vec![middle(edge.leaf)],
         };
         xs.retain(|&x| faces(edge.leaf, x));
         xs
     }
 
     /// Returns the middle of the leaf or, if `edge` has to detour, both sides of what is in its way.
-    fn middle_or_detours(&self, tree: &Tree, edge: &Edge) -> Vec<u16> {
+    fn middle_or_detours(&self, tree: &Tree, edge: &Edge, rows: Rect) -> Vec<u16> {
         let (leaf, center) = (edge.leaf, middle(edge.leaf));
-        let center_line = Rect { x: center, width: 1, ..self.lane };
+        let center_line = Rect { x: center, width: 1, ..rows };
         let in_the_way = self.obstacles.iter().filter(|area| area.intersects(center_line));
         if !edge.may_detour || in_the_way.clone().all(|area| tree.may_pass_under(edge, *area)) {
             return vec![center];
@@ -234,6 +240,11 @@ impl Route {
         let is_straight = self.port.x == self.foot.x;
         match edge.label_place {
             LabelPlace::Foot => (self.foot == label.as_position()).then_some(self),
+            LabelPlace::Side => {
+                let foot = Position::new(nearest_x(label, self.port.x), label.y);
+                let has_room_to_turn = foot.x.abs_diff(self.port.x) > 1;
+                has_room_to_turn.then_some(Self { bus_y: label.y, foot, ..self })
+            }
             LabelPlace::Port => {
                 let hides_bend = !is_straight && widen(label).contains(branch_start);
                 (!hides_bend).then_some(self)
@@ -241,7 +252,7 @@ impl Route {
             LabelPlace::Branch => {
                 let is_beyond_bus =
                     label.y.abs_diff(self.port.y) > self.bus_y.abs_diff(self.port.y);
-                let nearest_x = self.foot.x.min(label.right() - 1).max(label.x);
+                let nearest_x = nearest_x(label, self.foot.x);
                 let tick_end =
                     (nearest_x != self.foot.x).then(|| Position::new(nearest_x, label.y));
                 (is_straight || is_beyond_bus).then_some(Self { tick_end, ..self })
@@ -295,6 +306,11 @@ impl Route {
 /// Returns the `x` of the middle of `area`.
 pub(super) const fn middle(area: Rect) -> u16 {
     area.x + area.width / 2
+}
+
+/// Returns the column of `area` that is nearest to `x`.
+fn nearest_x(area: Rect, x: u16) -> u16 {
+    x.min(area.right() - 1).max(area.x)
 }
 
 /// Returns `area` with one more column on either side.

@@ -28,28 +28,43 @@ const MIN_WIDTH_FOR_DOTS_BESIDE_LABEL: u16 = 19;
 /// The blank columns between a label and the dots in its row.
 const DOT_GAP: u16 = 1;
 
-/// A label, and the area of a lane that it may use.
+/// A label that has a column, but no row yet.
+#[derive(Clone, Copy)]
+pub(super) struct LabelInColumn<'a> {
+    pub(super) label: MessageLabel<'a>,
+    pub(super) column: LaneColumn,
+    /// The rank of its message by age, from 0 for the oldest.
+    age_rank: usize,
+}
+
+/// A label that has a row.
 #[derive(Clone, Copy)]
 pub(super) struct LabelSpot<'a> {
     pub(super) label: MessageLabel<'a>,
     pub(super) column: LaneColumn,
+    /// The part of the row that is set aside for the label, whose text starts at its left edge.
     pub(super) area: Rect,
-    /// The rank of its message by age, from 0 for the oldest.
-    age_rank: usize,
+}
+
+/// Dots that have a place.
+pub(super) struct DotSpot<'a> {
+    pub(super) row: DotRow<'a>,
+    pub(super) area: Rect,
+    /// The same dots with words, the longest first. Words get only the room that the wires leave.
+    longer_rows: Vec<DotRow<'a>>,
 }
 
 /// The labels and the dots of one column.
 #[derive(Default)]
 pub(super) struct Stack<'a> {
     pub(super) spots: Vec<LabelSpot<'a>>,
-    pub(super) dots: Option<(DotRow<'a>, Rect)>,
+    pub(super) dots: Option<DotSpot<'a>>,
     /// The dots of a column that has no row left at all.
     pub(super) dots_without_row: Dots<'a>,
 }
 
-impl<'a> LabelSpot<'a> {
-    /// Returns a spot for each label. Until a [`Stack`] gives it a row, a spot covers its whole
-    /// column. A message is left out if neither its sender nor its receiver has a box.
+impl<'a> LabelInColumn<'a> {
+    /// Returns all labels. A message is left out if neither its sender nor its receiver has a box.
     pub(super) fn all(layout: &ClusterLayout<'a>) -> impl Iterator<Item = Self> {
         // Hundreds of messages may wait on one link, so its column is cached.
         let mut columns = FxHashMap::default();
@@ -65,26 +80,22 @@ impl<'a> LabelSpot<'a> {
                 picture: layout.picture,
                 relies_on_wire: false,
             };
-            let area = column.label_area();
-            Some(Self { label, column, area, age_rank })
+            Some(Self { label, column, age_rank })
         })
     }
 
-    pub(super) const fn with_area(self, area: Rect) -> Self {
-        Self { area, ..self }
+    pub(super) const fn at(self, area: Rect) -> LabelSpot<'a> {
+        LabelSpot { label: self.label, column: self.column, area }
     }
+}
 
-    /// Returns `true` if the column belongs to the sender, as for an acceptor's reply.
-    pub(super) fn is_at_sender(&self) -> bool {
-        self.column.process == self.label.message.envelope.from
-    }
-
+impl<'a> LabelSpot<'a> {
     /// Puts `dots` at the end of the spot, in the room that the label can spare.
     pub(super) fn share_row_with(
         &mut self,
         dots: &Dots<'a>,
         longest_format: DotFormat,
-    ) -> (DotRow<'a>, Rect) {
+    ) -> DotSpot<'a> {
         // A blank column keeps the dots from seeming to belong to the next label.
         let needed = self.label.compact_width() + 2 * DOT_GAP;
         let row = dots.format_to_fit(longest_format, self.area.width.saturating_sub(needed));
@@ -95,23 +106,52 @@ impl<'a> LabelSpot<'a> {
         let x = end.saturating_sub(row.width()).max(self.area.x);
         let area = Rect::new(x, self.area.y, end - x, 1);
         self.area.width = (x - self.area.x).saturating_sub(DOT_GAP);
-        (row, area)
+        DotSpot { row, area, longer_rows: Vec::new() }
+    }
+}
+
+impl<'a> DotSpot<'a> {
+    /// Places `dots` in a `free_row`: at its start or, if a wall on the right holds them, at its end.
+    fn in_own_row(dots: &Dots<'a>, longest_format: DotFormat, free_row: Rect) -> Self {
+        if dots.is_any_held_at_wall(Direction::Right) {
+            let row = dots.format_to_fit(longest_format, free_row.width);
+            let width = row.width().min(free_row.width);
+            let area = Rect { x: free_row.right() - width, width, ..free_row };
+            return Self { row, area, longer_rows: Vec::new() };
+        }
+        let row = dots.format_to_fit(DotFormat::WithoutWords, free_row.width);
+        let area = Rect { width: row.width().min(free_row.width), ..free_row };
+        let mut longer_rows = dots.wordings(longest_format);
+        longer_rows.retain(|row| row.width() <= free_row.width);
+        Self { row, area, longer_rows }
+    }
+
+    /// Adds as many words as fit, with a blank column before the first of the `obstacles`.
+    pub(super) fn add_words(&mut self, obstacles: &[Rect]) {
+        let fits = |row: &DotRow<'_>| {
+            let with_gap = Rect { width: row.width() + DOT_GAP, ..self.area };
+            !obstacles.iter().any(|obstacle| obstacle.intersects(with_gap))
+        };
+        if let Some(row) = std::mem::take(&mut self.longer_rows).into_iter().find(fits) {
+            self.area.width = row.width();
+            self.row = row;
+        }
     }
 }
 
 impl<'a> Stack<'a> {
     /// Lays out the `waiting` messages of one column, in the rows that don't touch `reserved`.
     pub(super) fn new(
-        mut waiting: Vec<LabelSpot<'a>>,
+        mut waiting: Vec<LabelInColumn<'a>>,
         reserved: Rect,
         has_rows_to_spare: bool,
     ) -> Self {
-        let Some(column) = waiting.first().map(|spot| spot.column) else {
+        let Some(column) = waiting.first().map(|entry| entry.column) else {
             return Self::default();
         };
         let rows = column.rows_in_filling_order();
-        let assigned_row = |spot: &LabelSpot<'_>| {
-            let message = spot.label.message;
+        let assigned_row = |entry: &LabelInColumn<'_>| {
+            let message = entry.label.message;
             // In a crowded lane, most messages are dots. Ignore the assigned rows there, to leave
             // the dots room.
             let row = message.assigned_row.filter(|_| has_rows_to_spare || !message.is_in_crowd)?;
@@ -125,12 +165,12 @@ impl<'a> Stack<'a> {
             return Self { spots, ..Self::default() };
         }
 
-        waiting.sort_by_key(|spot| {
-            let MessageView { prominence, digit, .. } = *spot.label.message;
-            (prominence, assigned_row(spot).is_none(), digit.is_none())
+        waiting.sort_by_key(|entry| {
+            let MessageView { prominence, digit, .. } = *entry.label.message;
+            (prominence, assigned_row(entry).is_none(), digit.is_none())
         });
-        let may_get_label = |spot: &LabelSpot<'_>| {
-            has_rows_to_spare || spot.label.message.prominence < Prominence::PreferablyDot
+        let may_get_label = |entry: &LabelInColumn<'_>| {
+            has_rows_to_spare || entry.label.message.prominence < Prominence::PreferablyDot
         };
         let mut label_count = waiting.partition_point(may_get_label).min(free_rows.len());
         let is_narrow = column.label_area().width < MIN_WIDTH_FOR_DOTS_BESIDE_LABEL;
@@ -140,26 +180,22 @@ impl<'a> Stack<'a> {
         if dots_need_a_row {
             label_count -= 1;
         }
-        let dots = Dots::new(waiting.drain(label_count..).map(|spot| spot.label).collect());
+        let dots = Dots::new(waiting.drain(label_count..).map(|entry| entry.label).collect());
 
         // Labels whose assigned row is free are placed first, and then the others by age.
-        waiting.sort_by_key(|spot| {
-            let has_row = assigned_row(spot).is_some_and(|row| free_rows.contains(row));
-            (!has_row, spot.age_rank)
+        waiting.sort_by_key(|entry| {
+            let has_row = assigned_row(entry).is_some_and(|row| free_rows.contains(row));
+            (!has_row, entry.age_rank)
         });
-        for spot in &mut waiting {
-            let index = free_rows.iter().position(|row| Some(row) == assigned_row(spot));
+        let mut stack = Self::default();
+        for entry in waiting {
+            let index = free_rows.iter().position(|row| Some(row) == assigned_row(&entry));
             // The dots go next to the box. Put a "lost" label far from them, so that they don't
             // seem lost too.
-            let avoids_dots = spot.label.message.is_just_lost() && !dots.is_empty();
-            spot.area = free_rows.remove(index.unwrap_or(if avoids_dots {
-                free_rows.len() - 1
-            } else {
-                0
-            }));
+            let avoids_dots = entry.label.message.is_just_lost() && !dots.is_empty();
+            let fallback = if avoids_dots { free_rows.len() - 1 } else { 0 };
+            stack.spots.push(entry.at(free_rows.remove(index.unwrap_or(fallback))));
         }
-
-        let mut stack = Self { spots: waiting, ..Self::default() };
         if !dots.is_empty() {
             let nearest_row = column.rows().into_iter().find(|row| free_rows.contains(row));
             stack.add_dots(dots, nearest_row);
@@ -185,13 +221,8 @@ impl<'a> Stack<'a> {
 
     /// Puts `dots` in `free_row`, or else beside the label that can spare the most room.
     fn add_dots(&mut self, dots: Dots<'a>, free_row: Option<Rect>) {
-        if let Some(mut area) = free_row {
-            let row = dots.format_to_fit(self.longest_format_in(area), area.width);
-            let width = row.width().min(area.width);
-            if dots.is_any_held_at_wall(Direction::Right) {
-                area.x = area.right() - width;
-            }
-            self.dots = Some((row, Rect { width, ..area }));
+        if let Some(row) = free_row {
+            self.dots = Some(DotSpot::in_own_row(&dots, self.longest_format_in(row), row));
             return;
         }
         let claim_to_room = |spot: &&LabelSpot<'_>| {
@@ -218,15 +249,14 @@ impl<'a> Stack<'a> {
 }
 
 /// Returns the two `waiting` messages side by side, if there are no others and both fit in `row`.
-fn pair_in_one_row<'a>(waiting: &[LabelSpot<'a>], row: Rect) -> Option<Vec<LabelSpot<'a>>> {
-    let mut pair: [LabelSpot<'a>; 2] = waiting.try_into().ok()?;
-    let widths = pair.map(|spot| spot.label.essential_width());
+fn pair_in_one_row<'a>(waiting: &[LabelInColumn<'a>], row: Rect) -> Option<Vec<LabelSpot<'a>>> {
+    let pair: [LabelInColumn<'a>; 2] = waiting.try_into().ok()?;
+    let widths = pair.map(|entry| entry.label.essential_width());
     let areas: [Rect; 2] = Layout::horizontal(widths.map(Fill)).spacing(1).areas(row);
-    for ((spot, width), area) in pair.iter_mut().zip(widths).zip(areas) {
-        if area.width < width || spot.label.message.prominence == Prominence::PreferablyDot {
-            return None;
-        }
-        spot.area = area;
-    }
-    Some(pair.into())
+    let spots = pair.into_iter().zip(areas).map(|(entry, area)| entry.at(area)).collect_vec();
+    let is_spelled_out = |spot: &LabelSpot<'_>| {
+        spot.label.essential_width() <= spot.area.width
+            && spot.label.message.prominence != Prominence::PreferablyDot
+    };
+    spots.iter().all(is_spelled_out).then_some(spots)
 }

@@ -12,7 +12,8 @@
 //!
 //! A message waits next to the box at one of its ends. The box at its other end is its *hub*. Wires
 //! with the same hub and direction form a *tree*, for which the [`Router`] finds a place in the
-//! *lane* between the boxes. The sketch has two trees.
+//! *lane* between the boxes. The sketch has two trees. The dashed wire of a delivered message is
+//! its *trail*.
 
 use std::collections::BTreeMap;
 
@@ -47,9 +48,9 @@ pub(super) struct Wire<'a> {
 /// A wire that has no route yet.
 #[derive(Clone, Copy)]
 struct WantedWire<'a> {
-    spot: LabelSpot<'a>,
-    /// The box next to which the message waits.
-    leaf: Rect,
+    label: MessageLabel<'a>,
+    lane: Rect,
+    edge: Edge,
     stroke: Stroke,
     tree: TreeId,
 }
@@ -64,51 +65,86 @@ struct TreeId {
     has_reached_hub: bool,
 }
 
-/// Returns the wires that fit, given the `labels` and the areas of the `dots`. They come tree by
-/// tree, and within a tree in order of importance.
+/// Returns the wires that fit, given the `labels`, each with the area that it occupies, and the areas
+/// of the `dots`. They come tree by tree, and within a tree in order of importance.
 pub(super) fn route_wires<'a>(
     layout: &ClusterLayout<'_>,
-    labels: &[LabelSpot<'a>],
+    labels: &[(&LabelSpot<'a>, Rect)],
     dots: impl Iterator<Item = Rect>,
 ) -> Vec<Wire<'a>> {
-    let obstacles = chain(labels.iter().map(|spot| spot.area), dots).collect_vec();
-    let mut wanted = labels.iter().filter_map(|spot| WantedWire::new(layout, *spot)).collect_vec();
+    let obstacles = chain(labels.iter().map(|(_, area)| *area), dots).collect_vec();
+    let mut wanted =
+        labels.iter().filter_map(|(spot, area)| WantedWire::new(layout, spot, *area)).collect_vec();
     wanted.sort_by_key(|wire| {
-        let is_subject = wire.spot.label.message.is_subject_of_picture;
-        (wire.spot.column.lane.as_position(), !is_subject, wire.stroke)
+        (wire.lane.as_position(), !wire.label.message.is_subject_of_picture, wire.stroke)
     });
-    let lanes = wanted.chunk_by(|first, second| first.spot.column.lane == second.spot.column.lane);
-    lanes.flat_map(|wanted| route_lane(wanted[0].spot.column.lane, wanted, &obstacles)).collect()
+    let lanes = wanted.chunk_by(|first, second| first.lane == second.lane);
+    lanes.flat_map(|wanted| route_lane(wanted[0].lane, wanted, &obstacles)).collect()
 }
 
 /// Routes the `wanted` wires of one lane, which are in order of importance.
 fn route_lane<'a>(lane: Rect, wanted: &[WantedWire<'a>], obstacles: &[Rect]) -> Vec<Wire<'a>> {
-    // A thin wire may run beside other labels only if they all have wires. Otherwise it would seem
-    // to be theirs too.
-    if lane.height >= MIN_ROWS_TO_SHARE_COLUMNS {
-        let wires = route_trees(Router::new(lane, obstacles), wanted, |_| true);
-        if wires.len() == wanted.len() {
-            return wires;
+    let route = |wanted: &[WantedWire<'a>]| route_trees(Router::new(lane, obstacles), wanted);
+    let wires = route(wanted);
+    if wires.len() == wanted.len() {
+        return wires;
+    }
+    // These two count only if all wires then fit. A thin line that passes a label without a wire
+    // would seem to be that label's too.
+    for vary in [with_thin_detours, with_race_from_the_side] {
+        let varied = route(&vary(wanted.to_vec()));
+        if varied.len() == wanted.len() {
+            return varied;
         }
     }
-    route_trees(Router::new(lane, obstacles), wanted, |stroke| {
-        stroke != Stroke::Thin && lane.height >= MIN_ROWS_TO_DETOUR
-    })
+    let varied = route(&with_trail_last(wanted.to_vec()));
+    let is_kept =
+        |wire: &Wire<'_>| varied.iter().any(|new| new.label.message == wire.label.message);
+    if varied.len() > wires.len() && wires.iter().all(is_kept) { varied } else { wires }
+}
+
+/// Lets the trail of a reply go around the broadcast that it has caused.
+fn with_trail_last(mut wanted: Vec<WantedWire<'_>>) -> Vec<WantedWire<'_>> {
+    wanted.sort_by_key(|wire| wire.tree.has_reached_hub);
+    wanted
+}
+
+/// Lets even thin wires run beside other labels, if the lane is high enough.
+fn with_thin_detours(mut wanted: Vec<WantedWire<'_>>) -> Vec<WantedWire<'_>> {
+    for wire in &mut wanted {
+        wire.edge.may_detour |= wire.lane.height >= MIN_ROWS_TO_SHARE_COLUMNS;
+    }
+    wanted
+}
+
+/// Lets the wires of messages that wait at one box, but have different hubs, end at their labels.
+/// There is room for only one arrowhead, which would suggest who wins the race.
+///
+/// ```text
+///      ╰───▾ L0→A1 p2a(⟨0.0, 1, B⟩)    │
+///          ▾ L1→A1 p1a(0.1)────────────╯
+///        ╭ Acceptor A1 ────────────╮
+/// ```
+fn with_race_from_the_side(mut wanted: Vec<WantedWire<'_>>) -> Vec<WantedWire<'_>> {
+    let waiting = wanted.iter_mut().filter(|wire| wire.stroke != Stroke::Dashed);
+    let stacks = waiting.into_group_map_by(|wire| wire.edge.leaf).into_values();
+    let races = stacks.filter(|stack| !stack.iter().map(|wire| wire.tree.hub).all_equal());
+    // With races at two boxes, a line from one label to the other would join them.
+    for wire in races.exactly_one().unwrap_or_default() {
+        wire.edge.label_place = LabelPlace::Side;
+    }
+    wanted
 }
 
 /// Routes one tree after another. A tree that doesn't fit gives up its thin wires, and then its
 /// heavy ones.
-fn route_trees<'a>(
-    mut router: Router<'_>,
-    wanted: &[WantedWire<'a>],
-    may_detour: impl Fn(Stroke) -> bool,
-) -> Vec<Wire<'a>> {
+fn route_trees<'a>(mut router: Router<'_>, wanted: &[WantedWire<'a>]) -> Vec<Wire<'a>> {
     let mut wires = Vec::new();
     for id in wanted.iter().map(|wire| wire.tree).unique() {
         let shares_hub = wanted.iter().any(|wire| wire.tree.hub == id.hub && wire.tree != id);
         let mut members = wanted.iter().filter(|wire| wire.tree == id).collect_vec();
         while let Some(least_important) = members.iter().map(|wire| wire.stroke).max() {
-            let edges = members.iter().map(|wire| wire.edge(may_detour(wire.stroke))).collect();
+            let edges = members.iter().map(|wire| wire.edge).collect();
             if let Some(routes) = router.add(&Tree { hub: id.hub, edges, shares_hub }) {
                 wires.extend(members.iter().zip(routes).map(|(wire, route)| wire.along(route)));
                 break;
@@ -121,32 +157,31 @@ fn route_trees<'a>(
 
 impl<'a> WantedWire<'a> {
     /// Returns `None` if the message in `spot` gets no wire, or its hub isn't right across the lane.
-    fn new(layout: &ClusterLayout<'_>, spot: LabelSpot<'a>) -> Option<Self> {
+    fn new(layout: &ClusterLayout<'_>, spot: &LabelSpot<'a>, label_area: Rect) -> Option<Self> {
         let message = spot.label.message;
         let stroke = layout.picture.stroke(message)?;
         let [leaf, hub] = spot.column.own_box_and_hub(layout, message.envelope)?;
-        let leads_to_hub = spot.is_at_sender();
+        let leads_to_hub = spot.label.is_at_sender();
         let tree = TreeId {
             hub,
             leads_to_hub,
             is_rejection: message.is_rejection(),
             has_reached_hub: leads_to_hub && message.is_just_delivered(),
         };
-        Some(Self { spot, leaf, stroke, tree })
-    }
-
-    const fn edge(&self, may_detour: bool) -> Edge {
-        let label_place = match self.stroke {
+        let label_place = match stroke {
             // The label of a delivered message starts with the wire's arrowhead.
-            Stroke::Dashed if self.tree.leads_to_hub => LabelPlace::Port,
+            Stroke::Dashed if leads_to_hub => LabelPlace::Port,
             Stroke::Dashed => LabelPlace::Foot,
             Stroke::Heavy | Stroke::Thin => LabelPlace::Branch,
         };
-        Edge { leaf: self.leaf, label: self.spot.area, label_place, may_detour }
+        let lane = spot.column.lane;
+        let may_detour = stroke != Stroke::Thin && lane.height >= MIN_ROWS_TO_DETOUR;
+        let edge = Edge { leaf, label: label_area, label_place, may_detour };
+        Some(Self { label: spot.label, lane, edge, stroke, tree })
     }
 
     const fn along(&self, route: Route) -> Wire<'a> {
-        Wire { label: self.spot.label, route, stroke: self.stroke, tree: self.tree }
+        Wire { label: self.label, route, stroke: self.stroke, tree: self.tree }
     }
 }
 
@@ -169,7 +204,7 @@ impl Wire<'_> {
         sides
     }
 
-    fn style(&self) -> Style {
+    pub(super) fn style(&self) -> Style {
         let MessageLabel { message, picture, .. } = self.label;
         if picture.is_sender_down(message) {
             return DIM;
