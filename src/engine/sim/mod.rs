@@ -49,7 +49,7 @@ pub use predicate::{
     PredicateSignature,
 };
 pub use preemption::{CannotPreempt, plan_preemption};
-pub(crate) use preemption::{next_acceptor_to_ask, pick_rival};
+pub(crate) use preemption::{in_order_to_ask, pick_rival};
 pub use process::{Event, Process, ProcessRef};
 pub use progress::{NewCommandBlocker, Progress, Repair};
 pub use setup::{

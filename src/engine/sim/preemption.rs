@@ -6,6 +6,8 @@
 
 use std::cmp::Reverse;
 
+use itertools::Itertools;
+
 use super::when_idle::next_client_request;
 use super::world::MAX_ROUND;
 use super::{Action, Envelope, Event, World};
@@ -91,24 +93,24 @@ pub(crate) fn pick_rival(world: &World, target: LeaderId) -> Result<LeaderId, Ca
     rival.ok_or(CannotPreempt::NoQuorum(target))
 }
 
-/// Returns the acceptor that should get the `p1a` of `scout` next, out of the first `candidates`
-/// that would complete its quorum.
+/// Returns `candidates` in the order in which they should get the `p1a` of `scout`. Only the first
+/// ones, which would complete its quorum, change places.
 ///
-/// The acceptor with the latest vote comes last, so that a single step shows both its report and
-/// the effect on the leader's proposal. Among equal votes, the lowest id comes last: it is drawn
-/// leftmost, where its reply crosses none of the `p2a` messages that follow.
-pub(crate) fn next_acceptor_to_ask(
+/// Of those, the acceptor with the latest vote comes last, so that a single step shows both its
+/// report and the effect on the leader's proposal. Among equal votes, the lowest id comes last: it
+/// is drawn leftmost, where its reply crosses none of the `p2a` messages that follow.
+pub(crate) fn in_order_to_ask(
     world: &World,
     scout: &Scout,
     candidates: impl IntoIterator<Item = AcceptorId>,
-) -> Option<AcceptorId> {
-    // If the quorum has shrunk during the election, the scout still needs one reply to notice.
-    let missing = scout.quorum(world.context()).missing_reply_count().max(1);
-    let rest_of_quorum = candidates.into_iter().take(missing);
-    rest_of_quorum.min_by_key(|&id| {
+) -> impl Iterator<Item = AcceptorId> {
+    let mut candidates = candidates.into_iter();
+    let missing = scout.quorum(world.context()).missing_reply_count();
+    let rest_of_quorum = candidates.by_ref().take(missing).sorted_by_key(|&id| {
         let latest_vote = world.acceptor_state(id).accepted.last();
         latest_vote.map(|vote| (vote, Reverse(id)))
-    })
+    });
+    rest_of_quorum.chain(candidates)
 }
 
 /// The goal of a plan: `rival` replaces `target`, which leads with `ballot`.
@@ -170,7 +172,7 @@ impl TakeoverGoal {
                 |acceptor| self.unanswered_request_of_target(world, acceptor).is_some();
             let p2a_receivers = world.current_acceptors();
             willing.sort_by_key(|&id| (!is_awaited(id), !p2a_receivers.contains(id)));
-            next_acceptor_to_ask(world, scout, willing)?
+            in_order_to_ask(world, scout, willing).next()?
         } else {
             // This ballot is too low to beat the target or to win a quorum. Get it rejected by the
             // acceptor with the highest ballot, so that the rival learns which ballot it has to

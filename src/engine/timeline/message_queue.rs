@@ -13,7 +13,7 @@ use itertools::Itertools;
 use super::digits::Digits;
 use super::rows::LabelRows;
 use crate::engine::protocol::{Leader, Message, OnPreempted, ProcessId};
-use crate::engine::sim::{Envelope, Step, World, next_acceptor_to_ask};
+use crate::engine::sim::{Envelope, Step, World, in_order_to_ask};
 
 /// A message in flight. Identical copies count as one message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -56,23 +56,23 @@ enum LinkPriority {
 }
 
 impl LinkPriority {
-    /// Returns the priority of a link, given the `winner`: the leader with the highest ballot.
-    fn of(from: ProcessId, to: ProcessId, world: &World, winner: Option<&Leader>) -> Self {
+    /// Returns the priority of a link, given the [`current`](World::current_leader) leader.
+    fn of(from: ProcessId, to: ProcessId, world: &World, current: Option<&Leader>) -> Self {
         use ProcessId::{Acceptor, Leader};
         let is_scouting = |leader| world.leader_state(leader).is_scouting();
         let is_left_out =
-            |acceptor| world.promised_ballot(acceptor) < winner.map(|winner| winner.ballot_num);
+            |acceptor| world.promised_ballot(acceptor) < current.map(|current| current.ballot_num);
         // A duel goes on only if the loser is rejected before the winner has its votes.
         let is_duel = world.context().options.on_preempted == OnPreempted::Rescout;
-        let is_replaced = |leader| !is_duel && winner.is_some_and(|winner| winner.id != leader);
+        let is_replaced = |leader| !is_duel && current.is_some_and(|current| current.id != leader);
         let is_outdated = |leader| is_replaced(leader) && world.leader_state(leader).active;
-        let is_winner_in_phase2 = winner.is_some_and(|winner| !winner.commanders.is_empty());
+        let is_current_in_phase2 = current.is_some_and(|current| !current.commanders.is_empty());
         match (from, to) {
             (Acceptor(_), Leader(leader)) if is_scouting(leader) => Self::ElectionReply,
             (Leader(leader), Acceptor(_)) if is_scouting(leader) => Self::ElectionRequest,
             (_, Acceptor(acceptor)) if is_left_out(acceptor) => Self::Leftover,
             (Acceptor(_), Leader(leader)) | (Leader(leader), Acceptor(_))
-                if is_replaced(leader) && is_winner_in_phase2 =>
+                if is_replaced(leader) && is_current_in_phase2 =>
             {
                 Self::Leftover
             }
@@ -134,14 +134,14 @@ impl MessageQueue {
 
     /// Returns the oldest deliverable message of the most urgent [`LinkPriority`]. Messages to or
     /// from a slowed-down node come after the others, and messages from a node that has crashed
-    /// come last. Only the `p1a` messages of one broadcast may overtake each other.
+    /// come last. Within a priority, only the `p1a` messages of one broadcast overtake each other.
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
         let deliverable =
             self.messages.values().map(Arc::as_ref).filter(|envelope| !world.is_held(envelope));
-        let winner = world.current_leader();
+        let current = world.current_leader();
         let most_urgent = deliverable.min_set_by_key(|&&Envelope { from, to, .. }| {
             let is_slow = world.is_slow(from) || world.is_slow(to);
-            (!world.is_up(from), is_slow, LinkPriority::of(from, to, world, winner))
+            (!world.is_up(from), is_slow, LinkPriority::of(from, to, world, current))
         });
         next_p1a_of_oldest_broadcast(&most_urgent, world).or(most_urgent.first().copied())
     }
@@ -192,5 +192,5 @@ fn next_p1a_of_oldest_broadcast<'a>(
         broadcast.find(|envelope| envelope.to == ProcessId::Acceptor(acceptor)).copied()
     };
     let receivers = scout.waitfor.iter().filter(|&acceptor| p1a_to(acceptor).is_some());
-    p1a_to(next_acceptor_to_ask(world, scout, receivers)?)
+    p1a_to(in_order_to_ask(world, scout, receivers).next()?)
 }

@@ -93,6 +93,7 @@ fn report_that_the_winner_names_is_in_the_p1b_just_delivered() {
         assert!(assert_winning_p1b_has_the_narrated_vote(slide(32).press(takeover)));
     }
     assert!(assert_winning_p1b_has_the_narrated_vote(default_sandbox().press("v")));
+    assert!(assert_winning_p1b_has_the_narrated_vote(slide(32).press("D")));
 }
 
 #[test]
@@ -120,7 +121,7 @@ fn replaced_leader_is_preempted_right_after_the_winner_has_decided() {
 fn duel_starves_no_link() {
     for presses in [0, 15, 18] {
         let mut tui = default_sandbox();
-        tui.repeat("space", presses).press("D").repeat("space", 200);
+        tui.repeat("space", presses).press("D").repeat("space", 200).shows("undecided");
         let oldest = tui.run_tree().messages_in_flight().next().unwrap();
         assert!(tui.step_number() - oldest.sent_at_step < 80, "{presses}: {oldest:?}");
     }

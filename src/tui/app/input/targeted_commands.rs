@@ -12,12 +12,12 @@ use itertools::{Itertools, chain};
 use super::command::{AppCommand, ImpossibleChange, NodeTargets, TargetedCommand, Targets};
 use super::key::{KeyGroup, KeyScope};
 use crate::engine::protocol::{
-    Ballot, CommandId, Leader, LeaderId, Message, OnPreempted, Phase, ProcessId, ProtocolOptions,
-    Slot,
+    AcceptorId, Ballot, CommandId, Leader, LeaderId, Message, OnPreempted, Phase, ProcessId,
+    ProtocolOptions, Slot,
 };
 use crate::engine::sim::{
     Action, BackOff, ClientRequest, CommandArgument, DirectProposal, Envelope, Machine,
-    OptionChange, Partition, ProcessRef, State, World, next_client_request,
+    OptionChange, Partition, ProcessRef, State, World, in_order_to_ask, next_client_request,
 };
 use crate::engine::timeline::{Plan, RivalCommands, RunTree};
 
@@ -356,12 +356,16 @@ fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec
     // An action that fails here fails again, with its reason, when the plan is applied.
     _ = actions.iter().try_for_each(|action| world.apply(action).map(drop));
     let ballot = world.leader_state(leader).ballot_num;
-    world
-        .deliverable_messages()
-        .filter(|envelope| envelope.message == Message::P1a { ballot })
-        .cloned()
-        .map(Action::Deliver)
-        .collect()
+    let Some(scout) = world.leader_state(leader).scouts.get(&ballot) else {
+        return Vec::new();
+    };
+    let p1a_to = |acceptor: AcceptorId| Envelope {
+        from: leader.into(),
+        to: acceptor.into(),
+        message: Message::P1a { ballot },
+    };
+    let receivers = scout.waitfor.iter().filter(|&id| world.check_deliverable(&p1a_to(id)).is_ok());
+    in_order_to_ask(&world, scout, receivers).map(p1a_to).map(Action::Deliver).collect()
 }
 
 /// Returns the first slot that has a proposal but no chosen command, with that proposal. Only the
