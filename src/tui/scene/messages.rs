@@ -29,7 +29,7 @@ pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Ve
     }
     // Timed autoplay marks no message as next or just sent, so nearly all labels would fold.
     if story.is_interactive && !story.is_choosing_messages && !input.is_timed_autoplay() {
-        fold_crowds(&mut messages, input.run.label_rows().is_crowded());
+        fold_crowds(&mut messages, story, input.run.label_rows().is_crowded());
     }
     messages
 }
@@ -182,10 +182,10 @@ fn prominence(
 ///
 /// The next message and those just sent never fold. Nor does one label in focus or, without a
 /// focus, an acceptor's only label.
-fn fold_crowds(messages: &mut [MessageView<'_>], has_too_many_messages: bool) {
-    let focus = phase_in_focus(messages);
+fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many_messages: bool) {
+    let focus = phase_in_focus(messages, story);
     let is_leftover =
-        |message: &MessageView<'_>| focus.is_some() && ballot_and_phase(message) != focus;
+        |message: &MessageView<'_>| focus.is_some() && ballot_and_phase(message.envelope) != focus;
     let next = messages.iter().find(|message| message.is_next);
     let next_slot = next.and_then(|next| next.envelope.message.slot());
     let waiting = messages.iter_mut().filter(|message| {
@@ -220,22 +220,27 @@ const fn is_narrated(message: &MessageView<'_>) -> bool {
 }
 
 /// Returns the ballot and phase to spell out: that of the next message and of those just sent, or
-/// else the latest one in flight.
+/// else that of the milestone just reached, or else the latest one in flight.
 ///
-/// Returns `None` if those messages differ, as when L1 starts an election while a `p1a` of L0 is
+/// Returns `None` if the first two differ, as when L1 starts an election while a `p1a` of L0 is
 /// next. The narration is then about both.
-fn phase_in_focus(messages: &[MessageView<'_>]) -> Option<(Ballot, Phase)> {
+fn phase_in_focus(messages: &[MessageView<'_>], story: &Story<'_>) -> Option<(Ballot, Phase)> {
+    let phase_of = |message: &MessageView<'_>| ballot_and_phase(message.envelope);
     let waiting = messages.iter().filter(|message| message.is_deliverable());
     let narrated = waiting.clone().filter(|message| is_narrated(message));
-    match narrated.filter_map(ballot_and_phase).all_equal_value() {
+    match narrated.filter_map(phase_of).all_equal_value() {
         Ok(shared) => Some(shared),
-        Err(None) => waiting.filter_map(ballot_and_phase).max(),
         Err(Some(_)) => None,
+        Err(None) => {
+            let milestone = story.step.filter(|_| story.is_at_milestone());
+            let of_milestone = milestone.and_then(|step| ballot_and_phase(step.action.envelope()?));
+            of_milestone.or_else(|| waiting.filter_map(phase_of).max())
+        }
     }
 }
 
-fn ballot_and_phase(message: &MessageView<'_>) -> Option<(Ballot, Phase)> {
-    Some(match message.envelope.message.request_made_or_answered()? {
+fn ballot_and_phase(envelope: &Envelope) -> Option<(Ballot, Phase)> {
+    Some(match envelope.message.request_made_or_answered()? {
         PhaseRequest::P1a(ballot) => (ballot, Phase::One),
         PhaseRequest::P2a(pvalue) => (pvalue.ballot, Phase::Two),
     })

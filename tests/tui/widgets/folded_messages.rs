@@ -226,3 +226,13 @@ fn two_elections_are_both_spelled_out_if_one_has_just_begun_and_the_other_moves_
     assert!(!is_folded(sandbox().press("e L 0 e L 1")));
     assert!(!is_folded(slide(25, 1).press("e L 1")));
 }
+
+#[test]
+fn folded_rejection_does_not_read_as_a_vote_for_the_winner() {
+    sandbox().press("v end 2 space space").shows("2● ✗ rejects 0.0").shows("1● p2b→L0");
+}
+
+#[test]
+fn preemption_spells_out_the_ballot_that_was_rejected() {
+    sandbox().press("> p L 0 end").shows("L0→A2 p2a").does_not_show("L1→A2 p1a");
+}

@@ -285,8 +285,10 @@ fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
     for _ in 0..presses {
         let before = DrawnScreen::of(tui);
         // The winning p1b takes a row, and the fan of p2a messages rises once it is gone.
-        let milestone = tui.run_tree().last_step().and_then(Milestone::of);
-        let is_key_after_win = matches!(milestone, Some(Milestone::Elected(_)));
+        let is_key_after_win = tui.run_tree().last_step().is_some_and(|step| {
+            matches!(Milestone::of(step), Some(Milestone::Elected(_)))
+                && step.sent_messages().count() > 0
+        });
         let after = DrawnScreen::of(tui.press("space"));
         let (mut old, new) = (places(&before), places(&after));
         // A label has a fixed row only once it has a digit.
@@ -363,5 +365,18 @@ fn arrows_of_a_broadcast_point_at_the_middle_of_a_box_and_stay_there() {
             let target = screen.node_area(screen.target_of(head).unwrap());
             assert_eq!(head.x, target.x + target.width / 2, "{screen}");
         }
+    }
+}
+
+#[test]
+fn among_several_rejections_only_the_next_is_bold() {
+    let tui = sandbox_after(
+        "elect L1; deliver all; elect L0; deliver L0>A0; deliver L0>A1; deliver L0>A2; deliver A0>L0",
+    );
+    let screen = DrawnScreen::of(&tui);
+    assert_eq!(screen.labels().count(), 2, "{screen}");
+    for (envelope, label) in screen.labels() {
+        let is_bold = screen.buf[label.as_position()].modifier.contains(Modifier::BOLD);
+        assert_eq!(is_bold, Some(envelope) == tui.next_message(), "{screen}");
     }
 }

@@ -36,6 +36,7 @@ const EXITS: [(Move, &str); 4] = [
 struct Tree {
     cells: BTreeSet<Position>,
     messages: BTreeSet<Envelope>,
+    entered_from_the_side: BTreeSet<Envelope>,
     /// Each box, with the move that enters it.
     boxes: BTreeSet<(ProcessId, Move)>,
     arrowheads: BTreeSet<Move>,
@@ -129,6 +130,8 @@ impl Tracer {
                 self.follow(moved(start, tip), tip, tree);
             } else if is_vertical {
                 self.follow(moved(cell, step), step, tree);
+            } else {
+                tree.entered_from_the_side.insert(envelope.clone());
             }
         } else if self.can_enter(cell, step) || self.arrowhead_at(cell).is_some() {
             self.visit(cell, tree);
@@ -213,7 +216,9 @@ pub(super) fn assert_wires_are_true(tui: &Tui) -> Vec<Envelope> {
             let ends =
                 tree.messages.iter().flat_map(|sent| [(sent.to, forward), (sent.from, backward)]);
             let mut reached = tree.boxes.clone();
-            reached.extend(tree.messages.iter().filter_map(|sent| tracer.box_of_race(sent)));
+            reached.extend(
+                tree.entered_from_the_side.iter().filter_map(|sent| tracer.box_of_race(sent)),
+            );
             reached == ends.collect() && !tree.arrowheads.contains(&backward)
         };
         assert!([(UP, DOWN), (DOWN, UP)].into_iter().any(joins_its_messages), "{tree:?}\n{screen}");
@@ -319,6 +324,17 @@ fn winning_reply_and_the_broadcast_that_it_causes_all_have_wires() {
     for mut tui in [rivals, slide(23, 3), slide(38, 3)] {
         assert_eq!(assert_wires_are_true(tui.shows("delivered")).len(), 4, "{}", tui.text());
     }
+}
+
+#[test]
+fn winning_reply_keeps_its_trail_above_the_labels_of_two_slots() {
+    let mut tui = sandbox();
+    let wired = assert_wires_are_true(tui.press("> > > v end"));
+    assert!(
+        wired.contains(tui.run_tree().last_action().unwrap().envelope().unwrap()),
+        "{}",
+        tui.text()
+    );
 }
 
 #[test]

@@ -129,8 +129,9 @@ enum NamedEnds {
 enum Contents {
     /// The message, with the pvalues of a p1b.
     WithPvalues(Detail),
-    /// The message without spaces, and with no brackets around the pvalues.
-    WithBarePvalues,
+    /// The message without spaces, and with no brackets around a single pvalue. At 80 columns, that
+    /// leaves room for a wire beside the p1b that wins an election.
+    WithBarePvalue,
     /// The message, with only the commands of the pvalues.
     WithShortPvalues(Detail),
     /// The message, with only the number of pvalues.
@@ -169,7 +170,7 @@ impl MessageLabel<'_> {
 
     /// Returns the width below which the label has to drop some of the message's contents.
     pub(super) fn min_complete_width(self) -> u16 {
-        self.width_of(self.shortest_ends(), Contents::WithBarePvalues)
+        self.width_of(self.shortest_ends(), Contents::WithBarePvalue)
             + display_width(&self.required_tag())
     }
 
@@ -258,10 +259,17 @@ impl MessageLabel<'_> {
 
     /// Returns the words that may follow the message's dot, the longest first.
     pub(super) fn words_for_dot(self) -> [String; 3] {
-        let from = self.message.envelope.from;
+        let Envelope { from, to, .. } = self.message.envelope;
+        // A rejection carries the winner's ballot, so its contents would read as a vote for that.
+        if let Some(ballot) = self.message.rejected_ballot {
+            return [format!(" ✗ rejects {ballot}"), format!(" ✗ to {to}"), " ✗".to_owned()];
+        }
+        let with_other_end = |text: &str| {
+            if self.is_at_sender() { format!(" {text}→{to}") } else { format!(" {from} {text}") }
+        };
         let contents = self.contents_text(Contents::WithPvalueCount(Detail::Compact));
         let kind = self.contents_text(Contents::KindOnly);
-        [format!(" {from} {contents}"), format!(" {from} {kind}"), format!(" {kind}")]
+        [with_other_end(&contents), with_other_end(&kind), format!(" {kind}")]
     }
 
     fn longest_text_within(self, width: u16) -> String {
@@ -329,14 +337,14 @@ impl MessageLabel<'_> {
     /// Returns the wordings in order of preference.
     ///
     /// A label first gives up the spaces in its contents, then the names of its ends, then the
-    /// brackets around a p1b's pvalues, their ballots and slots, their commands, and last its note.
+    /// brackets around a single pvalue, the pvalues' ballots and slots, their commands, and its note.
     fn wordings(self) -> Vec<Wording> {
-        use Contents::{WithBarePvalues, WithPvalueCount, WithPvalues, WithShortPvalues};
+        use Contents::{WithBarePvalue, WithPvalueCount, WithPvalues, WithShortPvalues};
         use Detail::{Compact, Full, Minimal};
         /// Each group has the same information, with and without spaces.
         const CONTENTS: [&[Contents]; 5] = [
             &[WithPvalues(Full), WithPvalues(Compact)],
-            &[WithBarePvalues],
+            &[WithBarePvalue],
             &[WithShortPvalues(Full), WithShortPvalues(Compact)],
             &[WithPvalueCount(Full), WithPvalueCount(Compact)],
             &[WithPvalueCount(Minimal)],
@@ -424,7 +432,7 @@ impl MessageLabel<'_> {
     }
 
     fn contents_text(self, contents: Contents) -> String {
-        use Contents::{KindOnly, WithBarePvalues, WithPvalueCount, WithPvalues, WithShortPvalues};
+        use Contents::{KindOnly, WithBarePvalue, WithPvalueCount, WithPvalues, WithShortPvalues};
         let message = &self.message.envelope.message;
         let merged_slots = &self.message.merged_slots;
         let notation = |detail| Notation { detail, ..self.picture.notation };
@@ -438,10 +446,11 @@ impl MessageLabel<'_> {
             WithPvalues(detail) => {
                 notation(detail).message_with_max_pvalues(message, MAX_LISTED_PVALUES)
             }
-            WithBarePvalues => self
-                .contents_text(WithPvalues(Detail::Compact))
-                .replace("[⟨", "⟨")
-                .replace("⟩]", "⟩"),
+            WithBarePvalue => {
+                let text = self.contents_text(WithPvalues(Detail::Compact));
+                let has_one_pvalue = message.reported_pvalues().is_some_and(|all| all.len() == 1);
+                if has_one_pvalue { text.replace(['[', ']'], "") } else { text }
+            }
             WithShortPvalues(detail) => notation(detail).message_with_short_pvalues(message),
             WithPvalueCount(detail) => notation(detail).message_with_max_pvalues(message, 0),
         }
@@ -500,6 +509,8 @@ impl MessageLabel<'_> {
                 None => NEUTRAL_FILL,
             },
             (_, MessageState::JustLost) => FAULT,
+            // In free play, a bold label without a fill is the next one.
+            _ if is_rejection && self.picture.is_free_play && !self.message.is_next => FAULT,
             _ if is_rejection => FAULT.patch(BOLD),
             (_, MessageState::JustDelivered) => message_style(envelope, None),
             (_, MessageState::LinkCut | MessageState::ReceiverDown) => DIM,

@@ -156,10 +156,14 @@ impl<'a> MessageLayer<'a> {
             Self::arrange(self.layout, waiting, Some(reply), Rect { height: 2, ..lane });
 
         let is_complete = |spot: &LabelSpot<'_>| spot.label.min_complete_width() <= spot.area.width;
-        let is_better = rearranged.spots.len() == self.spots.len()
-            && rearranged.spots.iter().filter(|spot| spot.column.lane == lane).all(is_complete)
-            && rearranged.labels_and_wires().1.len() > self.labels_and_wires().1.len();
-        is_better.then_some(rearranged)
+        let keeps_labels = rearranged.spots.len() == self.spots.len()
+            && rearranged.spots.iter().filter(|spot| spot.column.lane == lane).all(is_complete);
+        if !keeps_labels {
+            return None;
+        }
+        let [(_, old_wires), (_, wires)] = [self, &rearranged].map(Self::labels_and_wires);
+        // The reply has given up its tag, so only its wire shows that it has arrived.
+        (wires.len() > old_wires.len() && wire_of(&reply, &wires).is_some()).then_some(rearranged)
     }
 
     /// Returns `true` if another label waits in the column of `spot`.

@@ -197,8 +197,12 @@ impl<'a> Stack<'a> {
             stack.spots.push(entry.at(free_rows.remove(index.unwrap_or(fallback))));
         }
         if !dots.is_empty() {
-            let nearest_row = column.rows().into_iter().find(|row| free_rows.contains(row));
-            stack.add_dots(dots, nearest_row);
+            let mut dot_rows = column.rows();
+            // Above two labels, folded messages would block the only row in which wires can turn.
+            if !is_narrow && label_count > 1 && stack.spots[0].label.message.is_in_crowd {
+                dot_rows.pop();
+            }
+            stack.add_dots(dots, dot_rows.into_iter().find(|row| free_rows.contains(row)));
         }
         stack.center_labels(middle(column.area));
         stack
