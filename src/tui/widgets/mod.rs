@@ -123,8 +123,10 @@ pub fn draw(app: &App, display: DisplayOptions, area: Rect, buf: &mut Buffer) ->
     Clear.render(area, buf);
     if is_too_small(area) {
         let (columns, rows) = MIN_SCREEN_SIZE;
+        let Rect { width, height, .. } = area;
         let text = format!(
-            "Paxoscope needs {columns} columns and {rows} rows. Enlarge the window, or press q to quit."
+            "Paxoscope needs {columns} columns and {rows} rows, but has {width} and {height}. \
+             Enlarge the window or shrink the font, or press q to quit."
         );
         text::draw_lines(text::wrap_line(&text.into(), area.width), area, buf);
     } else if !app.is_screen_blanked() {

@@ -14,14 +14,14 @@
 
 use itertools::chain;
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
+use ratatui::layout::{Constraint, Layout, Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
-use super::ClickAreas;
 use super::text::{display_width, draw_lines, markdown_rows, wrap_line};
 use super::theme::{BOLD, DIM, FAULT, SELECTED, SUCCESS_FILL, VIOLATION};
+use super::{ClickAreas, STANDARD_SCREEN_SIZE};
 use crate::engine::narration::VoteGrid;
 use crate::engine::syntax::strip_markdown;
 use crate::tui::app::{ChoiceRow, ClickTarget, Grade, Key, TextPanel};
@@ -41,8 +41,9 @@ const MAX_CENTERED_TEXT_WIDTH: u16 = 76;
 const MAX_TEXT_WIDTH: u16 = 110;
 /// Number of rows above the text of a title page.
 const TITLE_ROWS: u16 = 4;
-/// The blank columns and rows around a text that is above the cluster.
-const MARGIN_ABOVE_CLUSTER: Margin = Margin::new(3, 1);
+/// The blank columns and rows around a text that is above the cluster, half on either side.
+const BLANK_COLUMNS_ABOVE_CLUSTER: u16 = 6;
+const BLANK_ROWS_ABOVE_CLUSTER: u16 = 2;
 const EXPLANATION_BAR: &str = "▌";
 const CHOICE_INDENT: u16 = "[1] ".len() as u16;
 /// One choice, and the count of those that are out of sight.
@@ -157,18 +158,30 @@ const fn symbol_and_fill(grade: Grade) -> (char, Style) {
     }
 }
 
-/// Returns the height of `text` above the cluster, in `width` columns, including the line below it.
-pub(super) fn height_above_cluster(text: &TextPanel, width: u16) -> u16 {
-    let width = body_width(width.saturating_sub(2 * MARGIN_ABOVE_CLUSTER.horizontal - 2));
-    prose_height(&text.markdown, width, 1).saturating_add(2 * MARGIN_ABOVE_CLUSTER.vertical + 1)
+/// Returns the height of `text` above the cluster, including the line below it.
+///
+/// Pages are written for the standard screen. On a shorter `screen`, the text gives up the blank
+/// rows around it, so that the picture has as many rows as it was designed for.
+pub(super) fn height_above_cluster(text: &TextPanel, screen: Size) -> u16 {
+    let (_, standard_rows) = STANDARD_SCREEN_SIZE;
+    let missing_rows = standard_rows.saturating_sub(screen.height);
+    let blank_rows = BLANK_ROWS_ABOVE_CLUSTER.saturating_sub(missing_rows);
+    let width = width_above_cluster(screen.width);
+    prose_height(&text.markdown, width, 1).saturating_add(blank_rows + 1)
+}
+
+fn width_above_cluster(screen_width: u16) -> u16 {
+    screen_width.saturating_sub(BLANK_COLUMNS_ABOVE_CLUSTER).clamp(1, MAX_TEXT_WIDTH)
 }
 
 /// Draws the text with blank lines between its paragraphs, and a horizontal line below it.
 pub(super) fn draw_text_above_cluster(text: &TextPanel, area: Rect, buf: &mut Buffer) -> bool {
     let block = Block::new().borders(Borders::BOTTOM).border_style(DIM);
-    let body = block.inner(area).inner(MARGIN_ABOVE_CLUSTER);
+    let width = width_above_cluster(area.width);
+    let height = prose_height(&text.markdown, width, 1);
+    let body = block.inner(area).centered(Constraint::Length(width), Constraint::Length(height));
     block.render(area, buf);
-    draw_prose(&text.markdown, body.centered_horizontally(Constraint::Max(MAX_TEXT_WIDTH)), 1, buf)
+    draw_prose(&text.markdown, body, 1, buf)
 }
 
 /// Draws a page that has no cluster, as either a centered question or a title page.

@@ -80,7 +80,7 @@ fn default_size_is_used_until_the_terminal_reports_a_size() {
     let terminal = Terminal::shell(data.path(), "stty rows 0 cols 0; exec \"$0\" sandbox");
     terminal.wait_for("[Space] step");
     terminal.resize(70, 20);
-    terminal.wait_for("Enlarge the window");
+    terminal.wait_for("Paxoscope needs");
     terminal.kill();
 }
 
@@ -88,7 +88,7 @@ fn default_size_is_used_until_the_terminal_reports_a_size() {
 fn q_quits_in_a_window_that_is_too_small() {
     let (_data, mut terminal) = start_sandbox();
     terminal.resize(70, 20);
-    terminal.wait_for("Enlarge the window");
+    terminal.wait_for("Paxoscope needs");
     terminal.type_keys("q");
     assert_eq!(terminal.wait_for_end(), 0);
 }

@@ -142,7 +142,7 @@ fn oversized_cluster_is_drawn_on_the_smallest_screen() {
 #[test]
 fn undersized_screen_shows_the_minimum_size() {
     let text = sandbox().resize(79, 24).text();
-    assert!(text.starts_with("Paxoscope needs 80 columns and 22 rows."));
+    assert!(text.starts_with("Paxoscope needs 80 columns and 22 rows,"));
 }
 
 /// The acceptors that have voted for each pvalue, according to the p2b messages that they sent.

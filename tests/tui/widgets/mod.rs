@@ -16,5 +16,6 @@ mod page_layout;
 mod page_panels;
 mod popups;
 mod sequence_diagram;
+mod short_screens;
 mod snapshots;
 mod wires;

@@ -170,7 +170,7 @@ impl RunScreen<'_> {
         match self.text_placement() {
             Some(TextPlacement::Above) => {
                 state.shows_whole_text =
-                    self.draw_text_above_cluster(text, content_area, buf, state);
+                    self.draw_text_above_cluster(text, screen_height, content_area, buf, state);
             }
             Some(TextPlacement::Alone) => {
                 let title = self.app.heading().title;
@@ -296,12 +296,14 @@ impl RunScreen<'_> {
     fn draw_text_above_cluster(
         &self,
         text: &TextPanel,
+        screen_height: u16,
         area: Rect,
         buf: &mut Buffer,
         state: &mut RenderState,
     ) -> bool {
         let scene = self.scene;
-        let text_rows = text_panel::height_above_cluster(text, area.width);
+        let text_rows =
+            text_panel::height_above_cluster(text, Size::new(area.width, screen_height));
         let [top, mut content_area] = Layout::vertical([Length(text_rows), Fill(1)]).areas(area);
         let is_text_complete = text_panel::draw_text_above_cluster(text, top, buf);
         if let Some(grid) = scene.votes.as_ref().filter(|_| !scene.has_code_or_log_panel()) {

@@ -1,0 +1,63 @@
+//! Screens of 22 and 23 rows, at which a lecturer who zooms in for a projector often ends up.
+
+use std::collections::BTreeSet;
+
+use paxoscope::engine::protocol::ProcessId;
+use paxoscope::tui::app::Session;
+
+use crate::common::screen::{Tui, lesson};
+use crate::tui::fixtures::{DrawnScreen, for_each_sampled_lesson_frame, sandbox};
+
+/// What a frame shows, apart from where.
+#[derive(PartialEq, Debug)]
+struct Contents {
+    /// Those in boxes or in tables.
+    processes: BTreeSet<ProcessId>,
+    /// The rows of the vote grid, the strip of slots and the code.
+    figure_rows: Vec<String>,
+    has_whole_text: bool,
+}
+
+impl Contents {
+    fn of(tui: &Tui) -> Self {
+        let screen = DrawnScreen::of(tui);
+        let text = screen.to_string();
+        let rows_from = |start| text.lines().skip_while(move |row| !row.starts_with(start));
+        let strip = rows_from(" slot  ").filter(|row| row.starts_with(" R") && row.contains('│'));
+        let code = rows_from(" ┌ Code of").take_while(|row| !row.starts_with(" └"));
+        // A vote grid is drawn whole or not at all.
+        let grid = text.matches(": accepted by ─");
+        Self {
+            processes: screen.nodes().map(|(process, _)| process).collect(),
+            figure_rows: strip.chain(code).chain(grid).map(str::to_owned).collect(),
+            has_whole_text: !text.contains(" …\n") && !text.contains("more (↑↓)"),
+        }
+    }
+}
+
+#[test]
+fn every_frame_shows_at_22_and_23_rows_what_it_shows_at_24() {
+    let mut losses = Vec::new();
+    let mut check = |tui: &mut Tui| {
+        let expected = Contents::of(tui.resize(80, 24));
+        for rows in [23, 22] {
+            if Contents::of(tui.resize(80, rows)) != expected {
+                let (id, page) = (&tui.frame().lesson.id, tui.frame().page);
+                losses.push(format!("{id}/{page} at {rows} rows: {expected:?}\n{}", tui.text()));
+            }
+        }
+    };
+    // These have no row to spare, so the sample of a debug build must not miss them.
+    for (id, page) in [("slides", 3), ("slides", 4), ("slides", 29), ("safety", 10)] {
+        let mut session = Session::lesson(&lesson(id)).unwrap();
+        session.go_to_page(page);
+        check(&mut Tui::of(session));
+    }
+    for_each_sampled_lesson_frame(check);
+    assert!(losses.is_empty(), "{}", losses.join("\n"));
+}
+
+#[test]
+fn window_that_is_too_small_gives_its_size_and_both_remedies() {
+    sandbox().resize(200, 21).shows("has 200 and 21").shows("or shrink the font");
+}
