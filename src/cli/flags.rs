@@ -91,6 +91,7 @@ impl DisplayFlags {
             is_monochrome: no_color || lacks_colors,
             is_high_contrast: self.high_contrast,
             is_ascii: self.ascii || lacks_unicode,
+            dims_with_gray: true,
         }
     }
 
@@ -100,6 +101,7 @@ impl DisplayFlags {
             is_monochrome: false,
             is_high_contrast: self.high_contrast,
             is_ascii: self.ascii,
+            dims_with_gray: false,
         }
     }
 

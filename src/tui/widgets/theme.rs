@@ -4,6 +4,7 @@
 //! are unreadable on either a light or a dark background. Every color here is readable on both,
 //! and no state is conveyed by color alone. A *fill* is a style with a colored background.
 
+use itertools::Itertools;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier, Style};
 use ratatui::widgets::{Block, BorderType};
@@ -23,6 +24,8 @@ const RED: Color = Color::Indexed(197);
 const GREEN: Color = Color::Indexed(28);
 const BLACK: Color = Color::Indexed(16);
 const WHITE: Color = Color::Indexed(231);
+/// Halfway between black and white, so it recedes on both.
+const GRAY: Color = Color::Indexed(244);
 /// Background color of safety violations, wrong answers and mistakes.
 const VIOLATION_BACKGROUND: Color = Color::Indexed(160);
 const STUCK_BACKGROUND: Color = Color::Indexed(125);
@@ -169,6 +172,7 @@ pub fn color_to_rgb(color: Color) -> Option<[u8; 3]> {
 
 /// Restrictions on the colors and characters of the screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each has a cause of its own")]
 pub struct DisplayOptions {
     /// Uses no colors.
     pub is_monochrome: bool,
@@ -176,6 +180,9 @@ pub struct DisplayOptions {
     pub is_high_contrast: bool,
     /// Uses only ASCII characters.
     pub is_ascii: bool,
+    /// Draws uncolored dim text in gray, unless the options above rule that out. Some terminals
+    /// ignore the dim attribute, and others only darken the text, which does nothing to black.
+    pub dims_with_gray: bool,
 }
 
 /// Non-ASCII characters, each group with its replacement.
@@ -205,6 +212,11 @@ const ASCII_FALLBACKS: &[(&str, char)] = &[
 
 impl DisplayOptions {
     pub(super) fn apply_to_buffer(self, buf: &mut Buffer) {
+        if self.is_ascii {
+            for row in buf.content.chunks_mut(buf.area.width.max(1).into()) {
+                spell_out_not_equal(row);
+            }
+        }
         for cell in &mut buf.content {
             // Remove the invisible characters around command names. Any other unprintable
             // character, such as a bidirectional override in a file name, becomes `?`.
@@ -219,15 +231,38 @@ impl DisplayOptions {
             if self.is_high_contrast {
                 raise_contrast(cell);
             }
+            if self.dims_with_gray && !self.is_monochrome {
+                replace_dim_with_gray(cell);
+            }
             if self.is_ascii && !cell.symbol().is_ascii() {
-                cell.set_symbol(&self.apply_to_text(cell.symbol()));
+                cell.set_symbol(&cell.symbol().chars().map(ascii_fallback).collect::<String>());
             }
         }
     }
 
     /// Returns `text` with its non-ASCII characters replaced, if the options require that.
     pub fn apply_to_text(self, text: &str) -> String {
-        if self.is_ascii { text.chars().map(ascii_fallback).collect() } else { text.to_owned() }
+        if self.is_ascii {
+            text.replace('≠', "!=").chars().map(ascii_fallback).collect()
+        } else {
+            text.to_owned()
+        }
+    }
+}
+
+/// Writes each `≠` of `row` as `!=`, if the text that follows it has a blank to spare.
+fn spell_out_not_equal(row: &mut [Cell]) {
+    for x in 0..row.len() {
+        if row[x].symbol() != "≠" {
+            continue;
+        }
+        let rest = row[x + 1..].iter().map(Cell::symbol).take_while(|symbol| symbol.is_ascii());
+        if let Some(length) = rest.tuple_windows().position(|pair: (_, _)| pair == (" ", " ")) {
+            row[x..=x + 1 + length].rotate_right(1);
+            row[x] = row[x + 1].clone();
+            row[x].set_char('!');
+            row[x + 1].set_char('=');
+        }
     }
 }
 
@@ -251,6 +286,12 @@ fn remove_colors(cell: &mut Cell) {
         cell.set_style(DIM.not_bold());
     }
     cell.set_fg(Color::Reset).set_bg(Color::Reset);
+}
+
+fn replace_dim_with_gray(cell: &mut Cell) {
+    if cell.modifier.contains(Modifier::DIM) && (cell.fg, cell.bg) == (Color::Reset, Color::Reset) {
+        cell.set_style(PLAIN.fg(GRAY).not_dim());
+    }
 }
 
 /// Removes dimming, and makes colored text bold. The colors are not changed, because a color with

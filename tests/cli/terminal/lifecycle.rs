@@ -317,6 +317,8 @@ fn terminal_with_only_16_colors_gets_no_color() {
         terminal.wait_for(SANDBOX_KEY_BAR);
         let has_color = String::from_utf8_lossy(&terminal.bytes()).contains("38;5;");
         assert_eq!(has_color, expects_color, "{term}");
+        let has_gray = String::from_utf8_lossy(&terminal.bytes()).contains("38;5;244");
+        assert_eq!(has_gray, expects_color, "{term}");
         terminal.kill();
     }
 }

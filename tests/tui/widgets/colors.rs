@@ -113,8 +113,50 @@ fn high_contrast_never_lowers_the_contrast_on_any_background() {
 }
 
 #[test]
+fn dim_text_is_fainter_but_readable_in_a_terminal_that_ignores_the_dim_attribute() {
+    let terminal = DisplayOptions { dims_with_gray: true, ..DisplayOptions::default() };
+    let mut tui = sandbox_after("elect L0");
+    let before = render(tui.press("f"), DisplayOptions::default());
+    for (before, after) in before.content.iter().zip(&render(&tui, terminal).content) {
+        if !before.modifier.contains(Modifier::DIM) {
+            assert_eq!(before, after);
+            continue;
+        }
+        assert!(!after.modifier.contains(Modifier::DIM), "{after:?}");
+        for palette in PALETTES {
+            let faint = MIN_CONTRAST..contrast(&Cell::EMPTY, palette) / 2.0;
+            assert!(faint.contains(&contrast(after, palette)), "{after:?}");
+        }
+    }
+    for restricted in [
+        DisplayOptions { is_monochrome: true, ..terminal },
+        DisplayOptions { is_high_contrast: true, ..terminal },
+    ] {
+        assert_eq!(
+            render(&tui, restricted),
+            render(&tui, DisplayOptions { dims_with_gray: false, ..restricted })
+        );
+    }
+}
+
+#[test]
+fn ascii_code_panel_spells_out_not_equal_and_keeps_its_border() {
+    let ascii = DisplayOptions { is_ascii: true, ..DisplayOptions::default() };
+    let mut tui = Tui::lesson(&lesson("pseudocode-tour"));
+    tui.enter("j", "6").press("page-down").shows("0.1 ≠ 0.0");
+    let text = widgets::buffer_to_string(&render(&tui, ascii));
+    let row = text.lines().find(|row| row.contains("0.1 != 0.0")).expect(&text);
+    assert_eq!(row.rfind('|'), Some(78), "{text}");
+}
+
+#[test]
 fn display_options_apply_to_every_cell() {
-    let restricted = DisplayOptions { is_monochrome: true, is_high_contrast: true, is_ascii: true };
+    let restricted = DisplayOptions {
+        is_monochrome: true,
+        is_high_contrast: true,
+        is_ascii: true,
+        dims_with_gray: true,
+    };
     for tui in gallery() {
         let original = render(&tui, DisplayOptions::default());
         for (cell, original) in render(&tui, restricted).content.iter().zip(&original.content) {
