@@ -9,6 +9,7 @@ use std::sync::mpsc::{self, Sender};
 use std::time::Duration;
 use std::{fs, io, thread};
 
+use itertools::Itertools;
 use ratatui::DefaultTerminal;
 use ratatui::layout::Size;
 use ratatui::widgets::Paragraph;
@@ -24,6 +25,8 @@ use crate::tui::widgets::wrap_with_hanging_indent;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const NO_LESSON_TEXT: &str = "Open the slides or a lesson in another window.";
+const STRAY_KEY_ADVICE: &str =
+    ">>> Click the window with the slides to go on. Here, q quits the notes. <<<\n\n";
 
 /// Shows the notes for the page that was opened last, until the user quits.
 pub(super) fn run() -> Result<ExitCode, CliError> {
@@ -36,16 +39,21 @@ pub(super) fn run() -> Result<ExitCode, CliError> {
 
 fn follow_main_window(mut terminal: DefaultTerminal) -> io::Result<()> {
     let mut input = terminal::InputReader::default();
+    // The notes that were showing when a key arrived that was meant for the main window.
+    let mut notes_at_stray_key = None;
     loop {
         let notes = notes_file().and_then(|path| fs::read_to_string(path).ok());
-        let lines = notes.as_deref().unwrap_or(NO_LESSON_TEXT).lines();
-        let text: Vec<_> = lines.map(escape_unprintable).collect();
-        let paragraph =
-            Paragraph::new(rows_that_fit(&text.join("\n"), terminal.size()?).join("\n"));
+        let notes = notes.unwrap_or_else(|| NO_LESSON_TEXT.to_owned());
+        notes_at_stray_key.take_if(|earlier| *earlier != notes);
+        let advice = if notes_at_stray_key.is_some() { STRAY_KEY_ADVICE } else { "" };
+        let text = advice.lines().chain(notes.lines()).map(escape_unprintable).join("\n");
+        let paragraph = Paragraph::new(rows_that_fit(&text, terminal.size()?).join("\n"));
         terminal.draw(|screen| screen.render_widget(paragraph, screen.area()))?;
-        // Any other key was probably meant for the main window.
-        if let Some(Key::Char('q') | Key::Ctrl('c') | Key::Esc) = input.poll_key(POLL_INTERVAL)? {
-            return Ok(());
+        match input.poll_key(POLL_INTERVAL)? {
+            Some(Key::Char('q') | Key::Ctrl('c')) => return Ok(()),
+            // This includes Esc, which a clicker sends to end a slide show.
+            Some(_) => notes_at_stray_key = Some(notes),
+            None => {}
         }
     }
 }

@@ -95,7 +95,7 @@ fn keys_do_nothing_while_the_window_is_too_small() {
     let data = tempdir().unwrap();
     let mut terminal = open_lesson(data.path());
     terminal.resize(60, 20);
-    terminal.wait_for("Enlarge the window");
+    terminal.wait_for("Paxoscope needs");
     terminal.type_keys("1\x0c:deliver L0>A0\r\x03");
     assert_eq!(terminal.wait_for_end(), 0);
     let progress = saved_files(data.path()).remove("lesson-own.ron").unwrap();
@@ -170,6 +170,23 @@ fn notes_window_follows_a_lesson_from_a_file() {
     notes.wait_for("Next: Page 2");
     page_down(&mut lesson);
     notes.wait_for("Next: Page 3");
+}
+
+#[test]
+fn clicker_in_the_notes_window_is_told_which_window_to_click() {
+    let data = tempdir().unwrap();
+    write_five_page_lesson(data.path());
+    let mut notes = Terminal::start(data.path(), &["slides", "--notes"]);
+    let mut lesson = open_lesson(data.path());
+    notes.wait_for("Next: Page 2");
+    for page_down_or_esc in ["\x1b[6~", "\x1b"] {
+        notes.type_keys(page_down_or_esc);
+        notes.wait_for("Click the window with the slides");
+        page_down(&mut lesson);
+        notes.wait_until("the advice is gone", |notes| !notes.contents().contains("Click"));
+    }
+    notes.type_keys("q");
+    assert_eq!(notes.wait_for_end(), 0);
 }
 
 #[test]
