@@ -151,7 +151,7 @@ fn press_documented_keys(tui: &mut Tui, text: &str) {
 #[test]
 fn labeled_screen_in_the_guide_is_current() {
     let guide = read("docs/sandbox.md");
-    let screen = Tui::of(Session::default_sandbox()).press("v end").text();
+    let screen = Tui::of(Session::default_sandbox()).press("v >").text();
     // The guide leaves out the key bar.
     for row in screen.lines().dropping_back(1) {
         assert!(guide.contains(row), "{row} is not in the guide:\n{screen}");
