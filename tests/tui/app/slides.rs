@@ -353,3 +353,9 @@ fn jump_list_keeps_its_selection_until_the_filter_changes() {
     assert_eq!(tui.press("j space left home enter").frame().page, 20);
     assert_eq!(tui.press("j 2 down left right enter").frame().page, 20);
 }
+
+#[test]
+fn slides_keep_what_the_lecture_says_about_the_two_papers() {
+    slides().enter("j", "4").shows("simpler").shows("Paxos Made Simple");
+    slides().enter("j", "29").repeat("page-down", 3).shows("paper's algorithm");
+}
