@@ -5,6 +5,7 @@
 
 use itertools::Itertools;
 
+use super::description::first_fitting_narration;
 use super::phrases::join_with_and;
 use crate::engine::sim::{ActionClass, Envelope, Machine, Step};
 use crate::engine::wording::format_count;
@@ -57,18 +58,17 @@ fn missed_while_down_note<'a>(
     let kinds =
         lost.filter(|envelope| machine.hosts(envelope.to)).map(|envelope| envelope.message.kind());
     let counts = kinds.sorted().dedup_with_count().collect_vec();
-    let missed = match counts[..] {
-        [] => return None,
-        [(count, kind)] => {
-            format_count(count, &format!("{kind} message"), &format!("{kind} messages"))
-        }
-        _ => {
-            let total: usize = counts.iter().map(|(count, _)| count).sum();
-            let parts = counts.iter().map(|(count, kind)| format!("{count} {kind}"));
-            format!("{total} messages: {}", join_with_and(parts))
-        }
-    };
-    Some(format!("While it was down, {machine} missed {missed}."))
+    let total: usize = counts.iter().map(|(count, _)| count).sum();
+    if total == 0 {
+        return None;
+    }
+    let by_kind = counts.iter().map(|&(count, kind)| {
+        format_count(count, &format!("{kind} message"), &format!("{kind} messages"))
+    });
+    let wordings = [join_with_and(by_kind), format_count(total, "message", "messages")];
+    Some(first_fitting_narration(
+        wordings.map(|missed| format!("While it was down, {machine} missed {missed}.")),
+    ))
 }
 
 fn lost_in_partition_note<'a>(earlier: impl Iterator<Item = &'a Step>) -> Option<String> {

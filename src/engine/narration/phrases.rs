@@ -149,8 +149,8 @@ impl ViewOptions {
         join_with_and(commands.map(|command| self.command_name(command)))
     }
 
-    /// Returns `A0, A1 and A3`, without the acceptors that the view hides. Returns a count, such as
-    /// `5 acceptors`, if that leaves none or too many to list.
+    /// Returns `A0, A1 and A3`, or a count, such as `5 acceptors`, if the view hides any of them or
+    /// there are too many to list.
     pub(super) fn acceptor_list<P: Into<ProcessId>>(
         &self,
         acceptors: impl IntoIterator<Item = P>,
@@ -160,16 +160,16 @@ impl ViewOptions {
         self.process_list(acceptors, &count)
     }
 
-    /// Lists those of `processes` that the view shows. Returns `fallback` if it shows none of them,
-    /// or too many to list.
+    /// Lists `processes`. Returns `fallback` if there are none or too many, or if the view hides any:
+    /// a list without those would seem complete.
     pub(super) fn process_list<P: Into<ProcessId>>(
         &self,
         processes: impl IntoIterator<Item = P>,
         fallback: &str,
     ) -> String {
-        let mut processes: Vec<ProcessId> = processes.into_iter().map(Into::into).collect();
-        processes.retain(|process| self.shows_process(*process));
-        if processes.is_empty() || processes.len() > MAX_LISTED {
+        let processes: Vec<ProcessId> = processes.into_iter().map(Into::into).collect();
+        let is_any_hidden = processes.iter().any(|process| !self.shows_process(*process));
+        if is_any_hidden || processes.is_empty() || processes.len() > MAX_LISTED {
             return fallback.to_owned();
         }
         join_with_and(processes)

@@ -27,7 +27,7 @@ const SIZE_LIMIT_ADVICE: &str =
     "This run is full. Press <kbd>z</kbd> to go on in a new run with the same settings.";
 
 const RETRY_AT_ONCE_NOTE: &str =
-    "Preempted leaders retry at once, as in the PMMC paper. <kbd>D</kbd> ends the duel.";
+    "Preempted leaders retry at once, as in the pseudocode. <kbd>D</kbd> ends the duel.";
 
 const NEW_BRANCH_NOTE: &str =
     "This starts a new branch. The earlier one is in the jump list (<kbd>j</kbd>).";
@@ -182,7 +182,9 @@ pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
     if input.next_action.is_some() {
         return None;
     }
-    let leader = outdated_leaders(run.world()).next()?.id;
+    let Some(leader) = outdated_leaders(run.world()).next().map(|leader| leader.id) else {
+        return lagging_replica_note(run.world());
+    };
     Some(format!("{leader} still thinks it is active. Only a rejected p2a will tell it otherwise."))
 }
 

@@ -60,7 +60,10 @@ fn note_on_lost_messages_is_true() {
             };
             note_count += 1;
             let earlier = run[..index].iter().rev();
-            let claimed = note.split(' ').find_map(|word| word.parse::<usize>().ok());
+            let claimed = note
+                .split(' ')
+                .filter_map(|word| word.parse::<usize>().ok())
+                .reduce(|sum, count| sum + count);
             let is_true = match step.action {
                 Action::Restart(machine) | Action::Wipe(machine) => {
                     let outage =

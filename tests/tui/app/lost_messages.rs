@@ -31,7 +31,7 @@ fn lost_message_is_drawn_for_one_step_and_explained_once() {
 #[test]
 fn restart_says_what_the_node_has_missed() {
     let mut tui = sandbox_after("crash A2; elect L0; put k a; put k b; deliver all");
-    tui.press("r A 2").shows("While it was down, A2 missed 3 messages: 1 p1a and 2 p2a.");
+    tui.press("r A 2").shows("While it was down, A2 missed 1 p1a message and 2 p2a messages.");
     tui.press("c A 2 r A 2").does_not_show("missed");
 }
 
