@@ -4,14 +4,14 @@
 //! An *experiment* is the copy of a lesson's run that opens when the user changes that run. Like
 //! the sandbox, it is *free play*: the user may take any step.
 
-use super::input::targeted_commands::{plan_duel_toggle, plan_rival_commands};
+use super::input::targeted_commands::{PREEMPT, plan_duel_toggle, plan_rival_commands};
 use super::input::{
     AppCommand, InputError, Menu, Move, OptionsMenuValues, TargetedCommand, Targets,
 };
 use super::session::Session;
 use super::session::free_play::{UnsafeSetting, experiment, options};
 use super::workspace::Workspace;
-use crate::engine::sim::{ActionKind, next_client_request};
+use crate::engine::sim::{ActionKind, Machine, World, next_client_request};
 use crate::engine::timeline::RunTree;
 use crate::tui::scene::{SceneInput, ScreenKind, displayed_messages};
 
@@ -119,6 +119,7 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
             Targets::Nodes(targets) if targeted_command.eligible_nodes(world).is_empty() => {
                 Err(InputError::NoTarget(targets.error_if_none))
             }
+            Targets::Nodes(_) if **targeted_command == PREEMPT => check_some_rival_is_up(world),
             Targets::Messages { .. }
                 if displayed_messages(input.run, input.view).next().is_none() =>
             {
@@ -147,6 +148,18 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
         }
         AppCommand::ReplayWithoutBug if !deviates_after_correct_start(input.run) => {
             Err(InputError::NoStepAffectedByBug)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Fails if crashes have left only one leader. A slide's lone leader passes, because it gets a rival.
+fn check_some_rival_is_up(world: &World) -> Result<(), InputError> {
+    let cluster = world.cluster();
+    let (up, down): (Vec<_>, Vec<_>) = cluster.leaders().partition(|&id| world.is_up(id.into()));
+    match (&up[..], down.first()) {
+        ([_], Some(&rival)) => {
+            Err(InputError::RivalIsDown(Machine::hosting(rival.into(), cluster)))
         }
         _ => Ok(()),
     }

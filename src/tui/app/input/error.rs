@@ -3,7 +3,7 @@
 use super::command::{AppCommand, ImpossibleChange};
 use super::key::Key;
 use super::keymap::KeyBinding;
-use crate::engine::sim::{CannotPreempt, InvalidTiming, NotEnabled, SetupError, World};
+use crate::engine::sim::{CannotPreempt, InvalidTiming, Machine, NotEnabled, SetupError, World};
 use crate::engine::syntax::{ActionError, FileError};
 use crate::lesson::ActionNotAllowed;
 
@@ -31,6 +31,8 @@ pub(crate) enum InputError {
     NoRun,
     #[error("Press Esc to close this first.")]
     OverlayIsOpen,
+    #[error("Press ← or → to change the value, Enter to apply it, or Esc to cancel.")]
+    UnknownKeyInOptions,
 
     // Targets and the command line.
     #[error("Type the action first, then the node. For example, c A2 crashes A2.")]
@@ -104,6 +106,8 @@ pub(crate) enum InputError {
     StepImpossibleInNewCluster { number: u32, action: String },
     #[error("A rival has already taken over.")]
     AlreadyPreempted,
+    #[error("No other leader is up to take over. Restart {0} first.")]
+    RivalIsDown(Machine),
     #[error("{}", format_as_sentence(.0))]
     CannotPreempt(#[from] CannotPreempt),
     #[error("{}", format_as_sentence(.0))]

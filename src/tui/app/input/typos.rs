@@ -11,6 +11,9 @@ use super::keymap::KeyHint;
 pub(crate) enum TypoGuard {
     #[default]
     Off,
+    /// The `p` of `p L1` was refused, so no prompt has opened. The `L` would replace the reason with
+    /// an error of its own.
+    AgainstTarget,
     /// The user probably typed the `A` of `A1` where no name was expected. The `1` would
     /// deliver a message, and an Enter after it would take a step.
     AgainstDigitAndEnter,
@@ -23,6 +26,7 @@ impl TypoGuard {
     /// Returns the guard to use after an input has been refused with `error`.
     pub(crate) const fn after_error(self, error: &InputError) -> Self {
         match error {
+            InputError::NoTarget(_) | InputError::RivalIsDown(_) => Self::AgainstTarget,
             InputError::NodeWithoutAction
             | InputError::KeyNeedsFaultMenu(_)
             | InputError::NameInsteadOfDigit => Self::AgainstDigitAndEnter,
@@ -37,9 +41,19 @@ impl TypoGuard {
     /// Returns `true` if `key` is to be ignored, and moves on to the guard for the key after it.
     pub(crate) const fn swallows(&mut self, key: Key) -> bool {
         let (is_ignored, next) = match (*self, key) {
-            (Self::AgainstDigitAndEnter, Key::Char('0'..='9')) => (true, Self::AgainstEnter),
-            (Self::AgainstDigitAndEnter | Self::AgainstEnter, Key::Enter) => (true, Self::Off),
-            (Self::AgainstDigitAndEnter | Self::AgainstEnter | Self::Off, _) => (false, Self::Off),
+            (Self::AgainstTarget, Key::Char('A' | 'a' | 'L' | 'l' | 'R')) => {
+                (true, Self::AgainstDigitAndEnter)
+            }
+            (Self::AgainstTarget | Self::AgainstDigitAndEnter, Key::Char('0'..='9')) => {
+                (true, Self::AgainstEnter)
+            }
+            (Self::AgainstTarget | Self::AgainstDigitAndEnter | Self::AgainstEnter, Key::Enter) => {
+                (true, Self::Off)
+            }
+            (
+                Self::AgainstTarget | Self::AgainstDigitAndEnter | Self::AgainstEnter | Self::Off,
+                _,
+            ) => (false, Self::Off),
         };
         *self = next;
         is_ignored

@@ -114,7 +114,7 @@ impl OptionsMenu {
                     self.draft.with_consequences(),
                 ))));
             }
-            _ => return Err(InputError::OverlayIsOpen),
+            _ => return Err(InputError::UnknownKeyInOptions),
         }
         Ok(None)
     }
