@@ -50,7 +50,8 @@ impl CodeAndLogPanels {
     pub(super) fn new(scene: &Scene<'_>, area: Rect) -> Self {
         let width = area.width.saturating_sub(2).min(MAX_PANEL_WIDTH);
         let free_rows = rows_left_by_boxes(scene, area);
-        let log = log_lines(scene, width, free_rows.unwrap_or(0));
+        let strip = scene.slot_strip.map(|spec| SlotStrip::new(&scene.history, spec, width));
+        let log = strip.map_or_else(Vec::new, |strip| strip.lines());
         let log_rows = log.len() as u16;
         let room_for_code = free_rows.and_then(|rows| rows.checked_sub(log_rows));
 
@@ -77,22 +78,6 @@ impl CodeAndLogPanels {
         let tightest = Self::new(scene, Rect::new(0, 0, size.width, box_rows));
         let code_rows = tightest.code.as_ref().map_or(0, CodePanel::height);
         box_rows + RESERVED_MESSAGE_ROWS + tightest.log.len() as u16 + code_rows
-    }
-}
-
-/// Returns the page's log, if any, with blank rows between its parts if `free_rows` can spare them.
-/// In free play they can't, because any number of messages may need them.
-fn log_lines(scene: &Scene<'_>, width: u16, free_rows: u16) -> Vec<Line<'static>> {
-    let Some(spec) = scene.slot_strip else {
-        return Vec::new();
-    };
-    let parts = SlotStrip::new(&scene.history, spec, width).parts();
-    let spaced = parts.join(&Line::default());
-    let has_room = spaced.len() as u16 + RESERVED_MESSAGE_ROWS <= free_rows;
-    if has_room && !scene.picture.is_free_play && !scene.has_code_panel {
-        spaced
-    } else {
-        parts.concat()
     }
 }
 

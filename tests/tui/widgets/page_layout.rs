@@ -166,3 +166,17 @@ fn hint_to_unfold_messages_is_also_shown_above_a_bottom_panel() {
     tui.resize(100, 50).repeat(">", 4).repeat("space", 6);
     tui.press("p L 0 end space").shows("[↓] unfold ●");
 }
+
+#[test]
+fn no_box_below_a_strip_of_slots_moves_after_a_mistake() {
+    let mut tui = page("log-gaps", "Get Dan proposed in two deliveries");
+    let before = boxes(&tui);
+    assert_eq!(boxes(tui.press("3").shows("MISTAKE")), before, "{}", tui.text());
+}
+
+#[test]
+fn marks_of_the_proof_push_no_ballot_out_of_the_side_panel() {
+    let mut tui = Tui::lesson(&lesson("safety"));
+    tui.resize(120, 36).enter("j", "10").shows("overlap");
+    tui.press("c L 0 > >").does_not_show("overlap").shows("0.2 A");
+}

@@ -252,6 +252,11 @@ impl VoteGrid {
     }
 
     pub(crate) fn lines(&self, size: Size) -> Vec<Line<'static>> {
+        // In an experiment, the side panel has few rows, and the marks would push out even ballot m.
+        let height_with_marks = VOTE_HEADER_ROWS + self.rows.len() as u16 + self.proof_rows();
+        if self.proof.is_some() && height_with_marks > size.height {
+            return Self { proof: None, ..self.clone() }.lines(size);
+        }
         let heading = heading_line(&format!("Slot {}: accepted by", self.slot), size.width);
         let size = Size::new(
             size.width.saturating_sub(self.margin()),

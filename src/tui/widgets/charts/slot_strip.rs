@@ -65,12 +65,10 @@ impl<'a> SlotStrip<'a> {
         }
     }
 
-    /// Returns the rows in groups: one for each replica, and a legend of the symbols in use. The
-    /// first group starts with the slots' numbers.
-    pub(crate) fn parts(&self) -> Vec<Vec<Line<'static>>> {
+    /// Returns the slots' numbers, the rows of each replica, and a legend of the symbols in use.
+    pub(crate) fn lines(&self) -> Vec<Line<'static>> {
         let numbers = self.grid.slots.iter().map(|slot| Span::raw(slot.to_string()));
         let mut rows = vec![self.row("slot", numbers), self.chosen_row()];
-        let mut parts = Vec::new();
         for (node, cells) in self.history.world().replicas().iter().zip(&self.grid.rows) {
             let replica = &node.state;
             let spec = self.spec_for(replica);
@@ -85,10 +83,9 @@ impl<'a> SlotStrip<'a> {
                 rows.push(name + Span::raw("crashed"));
                 rows.extend(spec.acceptors.then(Line::default));
             }
-            parts.push(std::mem::take(&mut rows));
         }
-        parts.push(self.legend());
-        parts
+        rows.extend(self.legend());
+        rows
     }
 
     /// Returns what to show of `replica`.
