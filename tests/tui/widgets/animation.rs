@@ -135,3 +135,13 @@ fn no_dot_turns_into_a_label_while_another_message_travels() {
         record_animation(&mut tui);
     }
 }
+
+#[test]
+fn broadcast_that_follows_a_win_never_moves_back_up() {
+    let mut tui = sandbox();
+    tui.press("v end page-up");
+    let screens = record_animation(animated(tui).press("space"));
+    let rows: Vec<_> =
+        screens.iter().filter_map(|screen| Some(label_on(screen, "L1>A0")?.y)).collect();
+    assert!(rows.is_sorted() && rows.first() < rows.last(), "{rows:?}");
+}

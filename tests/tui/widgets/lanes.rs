@@ -380,3 +380,10 @@ fn among_several_rejections_only_the_next_is_bold() {
         assert_eq!(is_bold, Some(envelope) == tui.next_message(), "{screen}");
     }
 }
+
+#[test]
+fn word_delivered_is_left_out_rather_than_written_over_another_label() {
+    let mut tui = sandbox();
+    tui.repeat("space", 14).press("n L 0 A 0 enter").repeat("space", 8);
+    tui.shows("▲ A2→L1 p1b").does_not_show("delivered");
+}

@@ -308,8 +308,8 @@ impl<'a> MessageLayer<'a> {
         }
     }
 
-    /// If the delivered label has no room for "delivered", writes the word on its wire or beside it,
-    /// at most one row from the label. Any further, it would seem to be about another label.
+    /// If the delivered label has no room for "delivered", writes the word on its wire or below the
+    /// label, at most one row away. Anywhere else, it would seem to be about another label.
     fn draw_tag_on_trail(&self, labels: &[PlacedLabel], wires: &[Wire<'_>], buf: &mut Buffer) {
         let (trails, others): (Vec<_>, Vec<_>) =
             wires.iter().partition(|wire| wire.label.message.is_just_delivered());
@@ -327,15 +327,17 @@ impl<'a> MessageLayer<'a> {
             trail.route.segments().filter(|segment| segment.width == 1),
         )
         .collect_vec();
-        let is_free = |area: Rect| {
-            area.y.abs_diff(spot.area.y) <= 1
+        let is_suitable = |area: Rect| {
+            let is_on_trail = trail.route.segments().any(|segment| segment.intersects(area));
+            (is_on_trail || area.x < spot.area.right())
+                && area.y.abs_diff(spot.area.y) <= 1
                 && area.right() <= spot.column.lane.right()
                 && !obstacles.iter().any(|obstacle| obstacle.intersects(area))
         };
         let text = format!("{} ", trail.label.tag());
         let area_after = |cell: Position| Rect::new(cell.x + 2, cell.y, display_width(&text), 1);
         if let Some(area) =
-            trail.route.cells().into_iter().map(area_after).find(|area| is_free(widen(*area)))
+            trail.route.cells().into_iter().map(area_after).find(|area| is_suitable(widen(*area)))
         {
             buf.set_string(area.x, area.y, text, trail.style());
         }
@@ -436,13 +438,13 @@ impl<'a> MessageLayer<'a> {
         // The moving label is offset from the route by as many columns as the resting label.
         let x = (position.x + resting_area.x).saturating_sub(resting_point.x);
         label.area = Rect::new(x, position.y, resting_area.width, 1).clamp(spot.column.lane);
-        // A reply stays in its own row rather than cover the delivered message that caused it.
+        // A label starts one row further on rather than cover the delivered message that caused it.
         let covers_delivered = self
             .spots
             .iter()
             .any(|other| other.label.message.is_just_delivered() && other.area.y == position.y);
         if covers_delivered {
-            label.area.y = resting_area.y;
+            label.area.y = resting_area.y.clamp(position.y.saturating_sub(1), position.y + 1);
         }
         Some(label)
     }
