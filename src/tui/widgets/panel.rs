@@ -149,12 +149,15 @@ pub(super) fn draw_sequence_and_costs(
 
 /// Returns the height that [`draw_log_and_vote_grids`] occupies at the top of the side column
 /// `area`.
-pub(super) fn grids_height(history: &RunHistory<'_>, area: Rect) -> u16 {
-    let log_rows = grids::log_grid_height(history);
+pub(super) fn grids_height(scene: &Scene<'_>, area: Rect) -> u16 {
+    let log_rows = grids::log_grid_height(&scene.history);
+    // The safety proof is about all ballots from m to n, and not only the highest ones.
+    let proof_grid = scene.votes.as_ref().filter(|grid| grid.proof.is_some());
+    let vote_rows = proof_grid.map_or(0, |grid| grid.min_size().height).max(VOTE_GRID_ROWS);
     if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
-        log_rows.max(VOTE_GRID_ROWS + 1) + 1
+        log_rows.max(vote_rows + 1) + 1
     } else {
-        log_rows + VOTE_GRID_ROWS + 1
+        log_rows + vote_rows + 1
     }
 }
 

@@ -178,5 +178,6 @@ fn no_box_below_a_strip_of_slots_moves_after_a_mistake() {
 fn marks_of_the_proof_push_no_ballot_out_of_the_side_panel() {
     let mut tui = Tui::lesson(&lesson("safety"));
     tui.resize(120, 36).enter("j", "10").shows("overlap");
-    tui.press("c L 0 > >").does_not_show("overlap").shows("0.2 A");
+    tui.press("c L 0 > >").shows("m 0.1 A").shows("0.0 B");
+    tui.resize(120, 24).does_not_show("overlap").shows("0.1 A").shows("0.0 B");
 }

@@ -15,6 +15,8 @@ struct Contents {
     processes: BTreeSet<ProcessId>,
     /// The rows of the vote grid, the strip of slots and the code.
     figure_rows: Vec<String>,
+    /// The number of phases that a sequence diagram brackets.
+    phases: usize,
     has_whole_text: bool,
 }
 
@@ -30,6 +32,7 @@ impl Contents {
         Self {
             processes: screen.nodes().map(|(process, _)| process).collect(),
             figure_rows: strip.chain(code).chain(grid).map(str::to_owned).collect(),
+            phases: ["│ phase", "╮ phase"].iter().flat_map(|name| text.matches(name)).count(),
             has_whole_text: !text.contains(" …\n") && !text.contains("more (↑↓)"),
         }
     }

@@ -252,7 +252,7 @@ impl VoteGrid {
     }
 
     pub(crate) fn lines(&self, size: Size) -> Vec<Line<'static>> {
-        // In an experiment, the side panel has few rows, and the marks would push out even ballot m.
+        // In the side panel of a short screen, the marks would push out even ballot m.
         let height_with_marks = VOTE_HEADER_ROWS + self.rows.len() as u16 + self.proof_rows();
         if self.proof.is_some() && height_with_marks > size.height {
             return Self { proof: None, ..self.clone() }.lines(size);

@@ -36,8 +36,8 @@ use crate::tui::widgets::text::{blank_buffer, display_width, nth_row};
 use crate::tui::widgets::text_panel::TextPanelHeight;
 use crate::tui::widgets::theme::DIM;
 use crate::tui::widgets::{
-    ClickAreas, DisplayOptions, RenderState, cluster, header, key_bar, main_content, menu, panel,
-    popup, text_panel,
+    ClickAreas, DisplayOptions, RenderState, STANDARD_SCREEN_SIZE, cluster, header, key_bar,
+    main_content, menu, panel, popup, text_panel,
 };
 
 /// Minimum screen height for a third line of narration.
@@ -55,13 +55,18 @@ pub(crate) fn draw(
     let panel = PanelPlace::new(app, scene, area);
     state.panel_fit = panel_fit(scene, area, panel);
     let panel_state = app.panel_state().fitted(state.panel_fit);
-    let screen = RunScreen { app, scene, panel, panel_state };
+    let (_, standard_rows) = STANDARD_SCREEN_SIZE;
+    let is_diagram_cramped = matches!(scene.main_content, MainContent::SequenceOrCosts(_))
+        && area.height < standard_rows;
+    let screen = RunScreen { app, scene, panel, panel_state, is_diagram_cramped };
     // A slide doesn't stretch, so that its text stays close to its picture.
     if panel == PanelPlace::Hidden && !scene.grows_with_terminal {
         let width = boxes_in_widest_row(scene) * COMFORTABLE_BOX_WIDTH;
         area = area.centered(Max(width.max(MAX_SLIDE_SIZE.width)), Max(MAX_SLIDE_SIZE.height));
     }
+    let has_narration = scene.narration.iter().any(|line| scene.narration_style.shows(line));
     let narration_rows = match scene.text_placement {
+        Some(_) if is_diagram_cramped && !has_narration => 0,
         Some(_) => 1 + u16::from(scene.narration_style == NarrationStyle::Labeled),
         None => 2 + u16::from(area.height >= MIN_HEIGHT_FOR_LONG_NARRATION),
     };
@@ -146,6 +151,9 @@ struct RunScreen<'a> {
     scene: &'a Scene<'a>,
     panel: PanelPlace,
     panel_state: PanelState,
+    /// Whether a page's sequence diagram has a shorter screen than it was designed for. It then gets
+    /// the blank rows of the narration and the text, or it would lose the brackets of its phases.
+    is_diagram_cramped: bool,
 }
 
 impl RunScreen<'_> {
@@ -220,7 +228,7 @@ impl RunScreen<'_> {
     }
 
     /// Returns the height of the text below the cluster. The text gives up rows that it doesn't
-    /// need, either to a panel at the bottom or to the narration.
+    /// need, to a panel at the bottom, a cramped diagram or the narration.
     fn text_rows(
         &self,
         text_height: &TextPanelHeight,
@@ -231,7 +239,7 @@ impl RunScreen<'_> {
         // When the user leaves a lesson's page for free play, the text's rows stay reserved, and
         // one of them goes to the narration's new "Next:" line.
         let next_line_rows = u16::from(placement == TextPlacement::ReservedRowsBelow);
-        let min_rows = if self.panel == PanelPlace::Bottom {
+        let min_rows = if self.panel == PanelPlace::Bottom || self.is_diagram_cramped {
             0
         } else {
             allotted_height.saturating_sub(extra_narration_rows + next_line_rows)
@@ -355,7 +363,7 @@ impl RunScreen<'_> {
         let area = block.inner(column);
         block.render(column, buf);
         let [grids, tabs, keys] = Layout::vertical([
-            Length(panel::grids_height(&self.scene.history, area).min(area.height / 2)),
+            Length(panel::grids_height(self.scene, area).min(area.height / 2)),
             Fill(1),
             Length(1),
         ])
