@@ -4,14 +4,16 @@
 //! An *experiment* is the copy of a lesson's run that opens when the user changes that run. Like
 //! the sandbox, it is *free play*: the user may take any step.
 
-use super::input::targeted_commands::{PREEMPT, plan_duel_toggle, plan_rival_commands};
+use super::input::targeted_commands::{PREEMPT, leader_on, plan_duel_toggle, plan_rival_commands};
 use super::input::{
     AppCommand, InputError, Menu, Move, OptionsMenuValues, TargetedCommand, Targets,
 };
 use super::session::Session;
 use super::session::free_play::{UnsafeSetting, experiment, options};
 use super::workspace::Workspace;
-use crate::engine::sim::{ActionKind, Machine, World, next_client_request};
+use crate::engine::sim::{
+    ActionKind, CannotPreempt, Machine, World, next_client_request, pick_rival,
+};
 use crate::engine::timeline::RunTree;
 use crate::tui::scene::{SceneInput, ScreenKind, displayed_messages};
 
@@ -119,7 +121,9 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
             Targets::Nodes(targets) if targeted_command.eligible_nodes(world).is_empty() => {
                 Err(InputError::NoTarget(targets.error_if_none))
             }
-            Targets::Nodes(_) if **targeted_command == PREEMPT => check_some_rival_is_up(world),
+            Targets::Nodes(_) if **targeted_command == PREEMPT => {
+                check_some_leader_has_rival(world)
+            }
             Targets::Messages { .. }
                 if displayed_messages(input.run, input.view).next().is_none() =>
             {
@@ -153,15 +157,22 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
     }
 }
 
-/// Fails if crashes have left only one leader. A slide's lone leader passes, because it gets a rival.
-fn check_some_rival_is_up(world: &World) -> Result<(), InputError> {
+/// Checks that some leader has a rival that can preempt it. A lone leader passes, because on a slide
+/// it is given one.
+fn check_some_leader_has_rival(world: &World) -> Result<(), InputError> {
     let cluster = world.cluster();
-    let (up, down): (Vec<_>, Vec<_>) = cluster.leaders().partition(|&id| world.is_up(id.into()));
-    match (&up[..], down.first()) {
-        ([_], Some(&rival)) => {
-            Err(InputError::RivalIsDown(Machine::hosting(rival.into(), cluster)))
+    let targets = PREEMPT.eligible_nodes(world).into_iter().flat_map(leader_on);
+    match targets.map(|target| pick_rival(world, target)).reduce(Result::or) {
+        Some(Err(CannotPreempt::NoRival(target))) => {
+            match cluster.leaders().find(|&other| other != target) {
+                Some(rival) => {
+                    Err(InputError::RivalIsDown(Machine::hosting(rival.into(), cluster)))
+                }
+                None => Ok(()),
+            }
         }
-        _ => Ok(()),
+        Some(Err(reason)) => Err(reason.into()),
+        Some(Ok(_)) | None => Ok(()),
     }
 }
 

@@ -5,6 +5,7 @@ use super::command::AppCommand;
 use super::error::InputError;
 use super::key::{Key, KeyScope};
 use super::keymap::KeyHint;
+use crate::engine::sim::CannotPreempt;
 
 /// Makes the app ignore the next key, if that key probably just finishes what the user was typing.
 #[derive(Clone, Copy, Default)]
@@ -26,7 +27,9 @@ impl TypoGuard {
     /// Returns the guard to use after an input has been refused with `error`.
     pub(crate) const fn after_error(self, error: &InputError) -> Self {
         match error {
-            InputError::NoTarget(_) | InputError::RivalIsDown(_) => Self::AgainstTarget,
+            InputError::NoTarget(_)
+            | InputError::RivalIsDown(_)
+            | InputError::CannotPreempt(CannotPreempt::NoQuorum(_)) => Self::AgainstTarget,
             InputError::NodeWithoutAction
             | InputError::KeyNeedsFaultMenu(_)
             | InputError::NameInsteadOfDigit => Self::AgainstDigitAndEnter,
@@ -41,7 +44,7 @@ impl TypoGuard {
     /// Returns `true` if `key` is to be ignored, and moves on to the guard for the key after it.
     pub(crate) const fn swallows(&mut self, key: Key) -> bool {
         let (is_ignored, next) = match (*self, key) {
-            (Self::AgainstTarget, Key::Char('A' | 'a' | 'L' | 'l' | 'R')) => {
+            (Self::AgainstTarget, Key::Char('A' | 'a' | 'L' | 'l' | 'R' | 'S')) => {
                 (true, Self::AgainstDigitAndEnter)
             }
             (Self::AgainstTarget | Self::AgainstDigitAndEnter, Key::Char('0'..='9')) => {
