@@ -38,13 +38,13 @@ fn first_loss_note<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>)
         return None;
     }
     let (world, kind) = (&last.after.world, message.kind());
-    let (loss, repair) = if world.is_up(*to) {
-        (format!("A cut link loses this {kind}."), "a heal")
+    let loss = if world.is_up(*to) {
+        format!("A cut link loses this {kind}.")
     } else {
-        (format!("{to} is down, so this {kind} is lost."), "its restart")
+        format!("{to} is down, so this {kind} is lost.")
     };
     if world.network().all_copies().any(|envelope| envelope.to == *to && world.is_held(envelope)) {
-        return Some(format!("{loss} Older messages wait for {repair}."));
+        return Some(format!("{loss} Older messages to {to} are held."));
     }
     Some(loss)
 }

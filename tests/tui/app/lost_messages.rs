@@ -143,7 +143,7 @@ fn note_on_the_first_loss_mentions_held_messages_only_if_there_are_some() {
 
     let mut tui = Tui::of(paxoscope::tui::app::Session::default_sandbox());
     tui.apply("elect L0; partition L0 | A2; resend L0");
-    tui.shows("A cut link loses this p1a. Older messages wait for a heal.");
+    tui.shows("A cut link loses this p1a. Older messages to A2 are held.");
 }
 
 #[test]
