@@ -29,7 +29,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("✗ rejects 0.0", "A reply that refuses a request in ballot 0.0."),
     ("⊘ lost", "A message that was dropped, or sent where it can't arrive."),
     ("▿●● held", "Two messages in flight that wait for a restart or a heal."),
-    ("7● p1a +●● +9", "Folded messages (select one to see it), or more list entries."),
+    ("7● p1a +●● +9", "More messages (select one to see it), or more list entries."),
     ("● ○ ○ 1 to go", "One reply counted, and one more needed. ✗ is a rejection."),
     ("ACTIVE  ●", "The leader believes its ballot is adopted (heavy border)."),
     ("outdated  ○", "It thinks it's active, but a quorum has a higher ballot."),
