@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paxoscope::engine::narration::Milestone;
 use paxoscope::engine::protocol::{Cluster, ProcessId};
-use paxoscope::engine::sim::{Action, Envelope};
+use paxoscope::engine::sim::{Action, Envelope, Step};
 use paxoscope::tui::app::Session;
 use paxoscope::tui::scene::picture::Prominence;
 use paxoscope::tui::widgets::screens::phone;
@@ -285,10 +285,9 @@ fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
     for _ in 0..presses {
         let before = DrawnScreen::of(tui);
         // The winning p1b takes a row, and the fan of p2a messages rises once it is gone.
-        let is_key_after_win = tui.run_tree().last_step().is_some_and(|step| {
-            matches!(Milestone::of(step), Some(Milestone::Elected(_)))
-                && step.sent_messages().count() > 0
-        });
+        let is_win = |step: &&Step| matches!(Milestone::of(step), Some(Milestone::Elected(_)));
+        let win = tui.run_tree().last_step().filter(is_win);
+        let fan = win.into_iter().flat_map(Step::sent_messages).cloned().collect_vec();
         let after = DrawnScreen::of(tui.press("space"));
         let (mut old, new) = (places(&before), places(&after));
         // A label has a fixed row only once it has a digit.
@@ -302,12 +301,10 @@ fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
             message.is_just_delivered() && message.prominence <= Prominence::ImportantDelivery
         });
         assert!(is_next_written || is_milestone, "{after}");
-        for sent in tui.run_tree().last_step().unwrap().sent_messages() {
+        for sent in tui.run_tree().last_step().unwrap().sent_messages().chain(&fan) {
             old.remove(sent);
         }
-        if !is_key_after_win
-            && old.iter().any(|(envelope, place)| new.get(envelope).unwrap_or(place) != place)
-        {
+        if old.iter().any(|(envelope, place)| new.get(envelope).unwrap_or(place) != place) {
             label_jumps.push(format!("{before}\n{after}"));
         }
     }
@@ -386,4 +383,13 @@ fn word_delivered_is_left_out_rather_than_written_over_another_label() {
     let mut tui = sandbox();
     tui.repeat("space", 14).press("n L 0 A 0 enter").repeat("space", 8);
     tui.shows("▲ A2→L1 p1b").does_not_show("delivered");
+}
+
+#[test]
+fn next_label_is_the_only_bold_one_when_a_dot_leaves_no_room_for_its_tag() {
+    let mut tui = sandbox();
+    let screen = DrawnScreen::of(tui.press("v end"));
+    let is_bold = |area: &Rect| screen.buf[area.as_position()].modifier.contains(Modifier::BOLD);
+    let bold = screen.labels().filter(|(_, area)| is_bold(area)).map(|(envelope, _)| envelope);
+    assert_eq!(bold.collect_vec(), [tui.next_message().unwrap()], "{screen}");
 }
