@@ -78,7 +78,7 @@ fn promise_rules_out_lower_ballots() {
         ("acceptors", "If the p1a wins the race", "[(0.0, 1, B)]"),
         ("leader-election", "Quorum intersection", "A"),
         ("safety", "Step 2: the promise", "A"),
-        ("dueling-leaders", "Progress depends on timing", "A"),
+        ("dueling-leaders", "Ann's turn", "Bob"),
         ("colocated-roles", "Ask your own acceptor", "[(0.0, 1, A), (0.1, 1, B)]"),
         (
             "slides",
@@ -142,17 +142,25 @@ fn acceptor_recovers_only_what_is_in_stable_storage() {
 /// but ignoring the reported pvalues has the same effect on the proposal.
 #[test]
 fn phase_1_of_a_new_configuration_finds_a_chosen_command() {
-    let (title, outcome) =
-        ("A majority of the new acceptors", "[(1, cfg), (2, X), (3, Y), (4, W)]");
+    let (title, outcome) = ("The attack fails", "[(5, Eve)]");
     assert_changes_outcome("reconfiguration", title, "bugs +ignore_pvalues", outcome);
+}
+
+#[test]
+fn second_attack_on_a_reconfiguration_needs_a_replica_that_switches_at_once() {
+    let source = include_str!("../../lessons/reconfiguration.ron");
+    let source = source.replace("option bugs +reconfigure_at_once", "wait");
+    let errors = validate_lesson(&Lesson::parse("changed", &source).unwrap()).unwrap_err();
+    // L1 asks the old acceptors about Cleo, so it sends A3 no p1a.
+    assert!(errors[0].to_string().contains("phase1 L1 A3"), "{errors:?}");
 }
 
 #[test]
 fn duel_goes_on_only_if_a_preempted_leader_retries_at_once() {
     let id = "dueling-leaders";
-    let errors = errors_after_change(id, "Keep both buyers waiting", "on_preempted wait");
-    assert!(errors.contains("p1a"), "{errors}");
-    assert_changes_outcome(id, "What would end the duel?", "on_preempted rescout", "3.0");
+    assert_changes_outcome(id, "Stop Ann", "on_preempted wait", "0.0");
+    let errors = errors_after_change(id, "Fix 1: the loser gives up", "on_preempted rescout");
+    assert!(errors.contains("is not met"), "{errors}");
 }
 
 #[test]

@@ -734,12 +734,14 @@ fn table_of_processes_names_only_the_columns_that_it_draws() {
 
 #[test]
 fn table_of_processes_does_not_cut_off_a_message_while_its_row_has_room() {
-    let mut phone = Browser::default().open("#reconfiguration/4").on_phone();
-    for _ in 0..8 {
+    let mut phone = Browser::default().open("#reconfiguration/7").on_phone();
+    let mut grids = String::new();
+    for _ in 0..5 {
         phone.press("page-down");
         phone.wait(2);
-        assert!(!phone.grid().contains("… delivered"), "{}", phone.grid());
+        grids += &phone.grid();
     }
+    assert!(grids.contains(" delivered") && !grids.contains("… delivered"), "{grids}");
 }
 
 #[test]

@@ -288,8 +288,8 @@ fn screen_matches_the_state_after_a_crash_that_a_bug_makes_forgetful() {
 fn narrow_box_shows_its_newest_pvalue() {
     let mut tui = Tui::lesson(&lesson("reconfiguration"));
     tui.resize(80, 24);
-    tui.press_until("page-down", 20, |tui| !tui.world().acceptors()[0].state.accepted.is_empty());
-    tui.shows("cfg⟩]").does_not_show("[+1]");
+    tui.press("page-down").shows("standby");
+    tui.shows("Ann⟩]").does_not_show("[+1]");
 }
 
 /// Opens a sandbox in which every acceptor has accepted a pvalue for each of `slots` slots.
@@ -487,7 +487,10 @@ fn digits_of_a_task_look_like_keys_and_a_replaced_proposal_keeps_its_colors() {
 
 #[test]
 fn narration_of_a_takeover_does_not_pass_off_a_part_as_the_whole() {
-    let mut tui = Tui::lesson(&lesson("reconfiguration"));
-    tui.enter("j", "Elect L1 so that it misses Z").press("1 1 2 2");
-    tui.shows("It keeps cfg").does_not_show("Phase 1 reported");
+    let mut tui = Tui::sandbox(Cluster { standby: 1, ..cluster(3, 2, 1) });
+    tui.apply("option window 2; elect L0; deliver all; reconfigure A0 A1 A3; deliver all");
+    tui.apply("put k v; deliver all; partition R0 | L1; put k w; deliver all; heal");
+    // A0 and A1 also report slot 3, whose configuration L1 has not heard of.
+    tui.apply("elect L1; phase1 L1 A0 A1");
+    tui.shows("It keeps A").does_not_show("Phase 1 reported");
 }
