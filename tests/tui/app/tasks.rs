@@ -367,11 +367,9 @@ fn built_in_task(id: &str, title: &str) -> Tui {
 }
 
 #[test]
-fn wasted_crash_is_not_blamed_on_a_drop() {
+fn dropping_the_right_proposal_is_enough_to_leave_a_slot_empty() {
     let task = || built_in_task("log-gaps", "Leave slot 4 empty");
-    for process in ["C0", "C1", "C2", "C3", "C4", "R1", "A0"] {
-        task().apply(&format!("crash {process}")).shows("your only crash");
-    }
+    task().press("2 2 3 d 1").shows("SOLVED");
     task().apply("drop R0>L0 propose(5, Dan)").shows("your only drop");
 }
 
