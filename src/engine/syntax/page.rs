@@ -269,8 +269,6 @@ pub struct TimedSpec {
     pub plot: PlotQuantity,
     /// The timetable, split into consecutive parts.
     pub parts: Vec<TimedPartSpec>,
-    /// A text that follows the last part, and has the screen to itself.
-    pub conclusion: Option<LessonText>,
 }
 
 /// The part of a timetable that one key press plays.
