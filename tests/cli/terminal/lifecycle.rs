@@ -499,3 +499,14 @@ fn terminal_without_an_alternate_screen_is_left_blank() {
     parser.process(output.replace("\x1b[?1049h", "").replace("\x1b[?1049l", "").as_bytes());
     assert!(!parser.screen().contents().contains("Acceptor"), "{}", parser.screen().contents());
 }
+
+#[test]
+fn dropped_test_terminal_leaves_no_program_running() {
+    let data = tempdir().unwrap();
+    let terminal = Terminal::start(data.path(), &["sandbox"]);
+    terminal.wait_for(SANDBOX_KEY_BAR);
+    let id = terminal.process_id().to_string();
+    drop(terminal);
+    let probe = std::process::Command::new("kill").args(["-0", &id]).output().unwrap();
+    assert!(!probe.status.success());
+}
