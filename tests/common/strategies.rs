@@ -10,7 +10,7 @@ use proptest::sample::select;
 use proptest::test_runner::RngSeed;
 use strum::VariantArray;
 
-use crate::scaled_case_count;
+use crate::{full_case_count, scaled_case_count};
 
 /// Returns the settings for a test with `count` cases, scaled like [`scaled_case_count`].
 ///
@@ -24,17 +24,25 @@ pub(crate) fn cases(count: usize) -> ProptestConfig {
     }
 }
 
+/// Like [`cases`], but a debug build runs all of the cases too.
+pub(crate) fn unsampled_cases(count: usize) -> ProptestConfig {
+    ProptestConfig { cases: full_case_count(count) as u32, ..cases(count) }
+}
+
 /// Generates the seed of a random schedule. It is not shrunk, since a smaller seed is no simpler.
 pub(crate) fn schedule_seed() -> impl Strategy<Value = u64> {
     any::<u64>().no_shrink()
 }
 
-/// Generates a cluster that runs a correct variant of Paxos with majority quorums.
+/// Generates a cluster that runs a correct variant of Paxos. Half of the time, it has flexible
+/// quorums that barely intersect.
 pub(crate) fn correct_setup() -> impl Strategy<Value = Setup> {
-    (cluster(), correct_options()).prop_map(|(cluster, options)| Setup {
-        cluster,
-        options,
-        ..Setup::default()
+    let parts = (cluster(), correct_options(), prop::option::of(0..5_u32));
+    parts.prop_map(|(cluster, mut options, offset)| {
+        let size = u32::from(cluster.acceptors);
+        options.phase1_quorum = offset.map(|offset| 1 + offset % size);
+        options.phase2_quorum = offset.map(|offset| size - offset % size);
+        Setup { cluster, options, ..Setup::default() }
     })
 }
 

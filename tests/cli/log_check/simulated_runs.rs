@@ -14,18 +14,6 @@ use crate::common::strategies::{cases, correct_setup, schedule_seed};
 
 const STEPS_PER_RUN: usize = 400;
 
-/// Generates a correct setup, half of the time with flexible quorums that barely intersect.
-fn setup_with_any_quorums() -> impl Strategy<Value = Setup> {
-    (correct_setup(), prop::option::of(0..5_u32)).prop_map(|(mut setup, offset)| {
-        if let Some(offset) = offset {
-            let size = u32::from(setup.cluster.acceptors);
-            setup.options.phase1_quorum = Some(1 + offset % size);
-            setup.options.phase2_quorum = Some(size - offset % size);
-        }
-        setup
-    })
-}
-
 fn random_run(setup: Setup, seed: u64) -> RunTree {
     let mut run = RunTree::new(setup).unwrap();
     let mut schedule = Schedule::new(seed, Schedule::FAULTS);
@@ -103,7 +91,7 @@ proptest! {
 
     #[test]
     fn random_runs_of_correct_variants_pass(
-        setup in setup_with_any_quorums(),
+        setup in correct_setup(),
         seed in schedule_seed(),
     ) {
         let run = random_run(setup, seed);

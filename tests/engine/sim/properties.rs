@@ -8,7 +8,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 
 use crate::common::random_run::Schedule;
-use crate::common::strategies::{cases, correct_setup, schedule_seed};
+use crate::common::strategies::{correct_setup, schedule_seed, unsampled_cases};
 
 const STEPS: usize = 2_000;
 
@@ -52,10 +52,11 @@ fn assert_enabled_actions_apply_and_round_trip(world: &World) {
     }
 }
 
-/// Returns settings under which the test fails if most runs make no progress.
+/// Returns settings under which the test fails if hardly any run makes progress.
 fn config() -> ProptestConfig {
-    let mut config = cases(8);
-    config.max_global_rejects = config.cases;
+    let mut config = unsampled_cases(8);
+    // With a quorum of all the acceptors, one crash stops a run, so many cases are rejected.
+    config.max_global_rejects = 4 * config.cases;
     config
 }
 
