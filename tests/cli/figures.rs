@@ -6,7 +6,6 @@ use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::run_from_scenario;
 
 use crate::common::binary::{paxoscope, with_stdin};
-use crate::sample_in_debug_build;
 
 /// L0 crashes while its p2a messages are in flight. One is duplicated and one is lost.
 const CRASH: &str = r#"(format: 1, cluster: (leaders: 1), actions: [
@@ -156,12 +155,12 @@ fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
         plot: latency, parts: [(say: "S", timetable: ["at 2s: slow A2", "at 4s: crash A0", "at 6s"])],
     ))])"#;
     std::fs::write(directory.path().join("latency.ron"), latency).unwrap();
-    for (page, step, texts) in sample_in_debug_build([
+    for (page, step, texts) in [
         ("slides/29", "7", &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..]),
         ("latency.ron/1", "0", &["Latency", "2 s: A2 is slow", "4 s: A0 crashes"]),
         ("dueling-leaders/14", "1", &["0 s: timeout 100 ms", "7 s: adaptive back-off"]),
         ("garbage-collection/7", "1", &["18 s: set garbage_collection true"]),
-    ]) {
+    ] {
         for view in ["cluster", "screen"] {
             let arguments = ["export", page, "--step", step, "--view", view, "--format", "text"];
             let figure = paxoscope(directory.path(), &arguments).out;

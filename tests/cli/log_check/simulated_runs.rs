@@ -10,7 +10,7 @@ use proptest::sample::select;
 
 use super::violation;
 use crate::common::random_run::Schedule;
-use crate::common::strategies::{cases, correct_setup, schedule_seed};
+use crate::common::strategies::{correct_setup, schedule_seed, unsampled_cases};
 
 const STEPS_PER_RUN: usize = 400;
 
@@ -87,7 +87,7 @@ fn misspelled_acceptor_never_makes_a_counterexample_pass() {
 }
 
 proptest! {
-    #![proptest_config(cases(32))]
+    #![proptest_config(unsampled_cases(32))]
 
     #[test]
     fn random_runs_of_correct_variants_pass(

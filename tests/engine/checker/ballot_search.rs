@@ -21,7 +21,7 @@ use paxoscope::engine::sim::{
 };
 use paxoscope::engine::syntax::{Scenario, format_action, parse_actions, parse_reach, parse_ron};
 
-use crate::{full_case_count, reduced_in_debug_build, sample_in_debug_build, scaled_case_count};
+use crate::{full_case_count, reduced_in_debug_build, scaled_case_count};
 
 /// A search that hits this limit is inconclusive and tests nothing, so a debug build gives up
 /// early.
@@ -598,11 +598,9 @@ fn check_equal_fingerprints(
 
 #[test]
 fn runs_with_the_same_fingerprint_have_the_same_successors() {
-    for (fields, actions) in sample_in_debug_build([
-        ("", ""),
-        ("", "partition L0 | A0, L1 | A1"),
-        ("options: (phase1_quorum: 1)", ""),
-    ]) {
+    for (fields, actions) in
+        [("", ""), ("", "partition L0 | A0, L1 | A1"), ("options: (phase1_quorum: 1)", "")]
+    {
         let start = state_after(fields, actions);
         let description = format!("{fields}{actions}");
         assert!(

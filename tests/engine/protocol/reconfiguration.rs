@@ -24,7 +24,7 @@ use strum::VariantArray;
 
 use super::run::{Run, load_counterexample};
 use crate::common::random_run::{Schedule, pending_command};
-use crate::scaled_case_count;
+use crate::full_case_count;
 
 /// Returns a run with a window of 2 in which `command` has been performed in slot 1.
 fn after_reconfiguration(standby: u8, command: &str) -> Run {
@@ -382,13 +382,15 @@ fn check_random_runs(runs: u64) {
         let violated = tree.state().monitor.ever_violated_invariants();
         assert!(violated.is_empty(), "seed {seed}: {violated:?}");
     }
-    println!("of {runs} runs, {resized} resized and {collected} collected garbage");
-    assert!(resized.min(collected) >= runs / 10);
+    crate::assert_default_seeds_cover(
+        resized.min(collected) >= runs.div_ceil(10),
+        (resized, collected),
+    );
 }
 
 #[test]
 fn random_runs_with_faults_keep_all_invariants_and_recover() {
-    check_random_runs(scaled_case_count(10));
+    check_random_runs(full_case_count(10));
 }
 
 #[test]

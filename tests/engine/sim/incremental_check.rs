@@ -12,7 +12,7 @@ use paxoscope::engine::sim::{
 };
 
 use crate::common::random_run::Schedule;
-use crate::{STRIDE, sample_in_debug_build, scaled_case_count};
+use crate::full_case_count;
 
 const STEPS: usize = 500;
 
@@ -85,13 +85,12 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
 fn incremental_check_agrees_with_full_check_under_faults_and_bugs() {
     let mut violated = BTreeSet::new();
     let mut seeds = Rng::new(crate::first_seed());
-    for _ in 0..scaled_case_count(1) {
-        for &bug in sample_in_debug_build(Bug::ALL) {
+    for _ in 0..full_case_count(1) {
+        for &bug in Bug::ALL {
             violated.extend(compare_in_random_run(seeds.next_u64(), bug, false));
             violated.extend(compare_in_random_run(seeds.next_u64(), bug, true));
         }
     }
     // The comparison proves little unless the runs violate many different invariants.
-    let expected = if STRIDE > 1 { 10 } else { 16 };
-    assert!(violated.len() >= expected, "the runs violated only {violated:?}");
+    crate::assert_default_seeds_cover(violated.len() >= 16, violated);
 }

@@ -4,7 +4,6 @@ use paxoscope::engine::protocol::{Bug, Cluster, LeaderId, Op, ProtocolOptions, S
 use paxoscope::engine::sim::{Action, CommandArgument, DirectProposal, Setup, State};
 
 use crate::common::random_run::Schedule;
-use crate::sample_in_debug_build;
 
 /// Returns `true` if a random run with faults violates an invariant within 600 steps.
 fn run_finds_violation(setup: &Setup, seed: u64) -> bool {
@@ -52,7 +51,7 @@ fn random_schedules_find_most_bugs_that_break_safety() {
         Bug::OldQuorumSize,
     ];
     let can_be_found = |setup: &Setup| !not_found.iter().any(|bug| setup.options.has_bug(*bug));
-    for setup in sample_in_debug_build(buggy_setups().into_iter().filter(can_be_found)) {
+    for setup in buggy_setups().into_iter().filter(can_be_found) {
         let is_found = (0..60).any(|seed| run_finds_violation(&setup, seed));
         assert!(is_found, "{:?}", setup.options);
     }

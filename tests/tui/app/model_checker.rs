@@ -14,7 +14,6 @@ use paxoscope::engine::timeline::{RunTree, run_from_scenario};
 use paxoscope::tui::app::Key;
 
 use crate::common::screen::Tui;
-use crate::sample_in_debug_build;
 
 use crate::tui::fixtures::{
     DrawnScreen, cluster, sandbox, sandbox_after, slide, without_whitespace,
@@ -404,7 +403,7 @@ fn invalid_question_gets_an_error_with_an_example() {
 /// Checks that each bug's counterexample is found in at most the given number of steps, starting
 /// after the proposals and requests with which its scenario opens.
 fn assert_counterexamples_are_found(bugs: &[(&str, u32)]) {
-    for &(name, max_steps) in sample_in_debug_build(bugs) {
+    for &(name, max_steps) in bugs {
         let text = std::fs::read_to_string(format!("assets/counterexamples/{name}.ron")).unwrap();
         let mut run = run_from_scenario(&Scenario::parse(name, &text).unwrap()).unwrap();
         run.jump_to_step(0);
