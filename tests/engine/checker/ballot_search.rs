@@ -533,7 +533,7 @@ fn compare_with_the_unreduced_search(cases: u64) {
         }
     }
     println!("{counts:?}");
-    assert!(counts.found > 1 && counts.exhausted > 1, "{counts:?}");
+    crate::assert_default_seeds_cover(counts.found > 1 && counts.exhausted > 1, &counts);
 }
 
 /// Returns the fingerprints of the runs that extend `run` by one move, with `None` for a goal
@@ -632,5 +632,5 @@ fn random_runs_with_the_same_fingerprint_have_the_same_successors() {
         }
     }
     println!("{pairs} pairs");
-    assert!(pairs > reduced_in_debug_build(100));
+    crate::assert_default_seeds_cover(pairs > reduced_in_debug_build(100), pairs);
 }

@@ -672,7 +672,10 @@ fn summary_of_each_ballot_can_be_rebuilt_from_the_run() {
             origins.extend(checked_summaries(&case, &run).iter().map(|summary| summary.origin));
         }
     }
-    assert!(origins.iter().flatten().any(|origin| origin.forgotten_command.is_some()));
+    crate::assert_default_seeds_cover(
+        origins.iter().flatten().any(|origin| origin.forgotten_command.is_some()),
+        "a forgotten command",
+    );
     assert!(origins.iter().flatten().any(|origin| origin.highest_reported_ballot.is_some()));
 }
 

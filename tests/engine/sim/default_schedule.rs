@@ -240,7 +240,8 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
             assert_eq!(response_count(run.world()), before);
         }
     }
-    assert!(available > rounds / 3 && available < rounds, "{available}");
+    assert!(available > rounds / 3, "{available}");
+    crate::assert_default_seeds_cover(available < rounds, available);
 }
 
 #[test]

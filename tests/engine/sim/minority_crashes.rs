@@ -231,7 +231,7 @@ fn check_runs_with_lasting_crashes(count: u64) {
     let with_retired =
         crate::seeds(count).filter(|&seed| check_run_with_lasting_crashes(seed)).count() as u64;
     println!("{with_retired} of {count} runs shut down a retired acceptor");
-    assert!(with_retired > count / 8);
+    crate::assert_default_seeds_cover(with_retired > count / 8, with_retired);
 }
 
 #[test]

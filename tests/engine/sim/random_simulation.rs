@@ -42,7 +42,7 @@ fn random_schedule_takes_every_kind_of_action_that_it_is_given() {
             missing.retain(|kind| *kind != action.kind());
         }
     }
-    assert_eq!(missing, []);
+    crate::assert_default_seeds_cover(missing.is_empty(), missing);
 }
 
 /// Checks 50 runs of 2,000 steps, with every action but a wipe, for each of the 40 variants:

@@ -159,5 +159,5 @@ fn symbol_of_a_lost_message_is_always_followed_by_text() {
             }
         });
     }
-    assert!(count > 0);
+    crate::assert_default_seeds_cover(count > 0, count);
 }

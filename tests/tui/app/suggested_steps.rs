@@ -61,7 +61,7 @@ fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
             }
         }
     }
-    assert!(longest_queue > 2, "{longest_queue}");
+    crate::assert_default_seeds_cover(longest_queue > 2, longest_queue);
 }
 
 /// Presses Space until L1 wins. If the narration then mentions a report, asserts that the p1b just

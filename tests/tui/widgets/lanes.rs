@@ -203,8 +203,12 @@ fn labels_wires_dots_and_walls_match_the_state_in_random_runs() {
         });
     }
     let totals = format!("{deliveries} deliveries, {wires} wires, {held} held");
-    assert!(deliveries.min(wires) > reduced_in_debug_build(50) && held > 10, "{totals}");
-    assert!(lost_and_held > 0, "no screen had both a lost and a held message");
+    assert!(deliveries.min(wires) > reduced_in_debug_build(50), "{totals}");
+    crate::assert_default_seeds_cover(held > 10, totals);
+    crate::assert_default_seeds_cover(
+        lost_and_held > 0,
+        "no screen had both a lost and a held message",
+    );
 }
 
 #[test]
