@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use paxoscope::engine::protocol::{
     Cluster, LeaderId, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule, ProtocolOptions,
 };
-use paxoscope::engine::sim::{Action, ActionKind, Machine, Setup, State, World};
+use paxoscope::engine::sim::{Action, ActionKind, Machine, Setup, World};
 use strum::VariantArray;
 
 use crate::common::random_run::{RandomRunner, Schedule, pending_command, put_workload};
@@ -101,32 +101,34 @@ fn correct_variants_answer_every_request_when_faults_stop() {
             faults: [&Schedule::FAULTS[..], &[ActionKind::Ping]].concat(),
             is_fair: false,
         };
-        let (_, State { mut world, .. }) = runner.run(seed);
-        let _ = world.apply(&Action::Heal);
-        for machine in Machine::all(world.cluster()).collect::<Vec<_>>() {
-            if !world.is_machine_up(machine) {
-                world.apply(&Action::Restart(machine)).unwrap();
+        let (_, mut state) = runner.run(seed);
+        let _ = state.apply(&Action::Heal);
+        for machine in Machine::all(state.world.cluster()).collect::<Vec<_>>() {
+            if !state.world.is_machine_up(machine) {
+                state.apply(&Action::Restart(machine)).unwrap();
             }
         }
         for round in 0.. {
             loop {
-                let next = world.deliverable_messages().next().cloned();
+                let next = state.world.deliverable_messages().next().cloned();
                 let Some(envelope) = next else { break };
-                world.apply(&Action::Deliver(envelope)).unwrap();
+                state.apply(&Action::Deliver(envelope)).unwrap();
             }
-            if pending_command(&world).is_none() {
+            if pending_command(&state.world).is_none() {
                 break;
             }
             assert!(
                 round < 20,
                 "seed {seed} of {:?}: {:?} was never answered",
                 runner.setup,
-                pending_command(&world)
+                pending_command(&state.world)
             );
-            let processes = world.cluster().processes().map(Action::Resend);
+            let processes = state.world.cluster().processes().map(Action::Resend);
             for action in processes.chain([Action::StartElection(LeaderId(0))]) {
-                let _ = world.apply(&action);
+                let _ = state.apply(&action);
             }
         }
+        let violated = state.monitor.ever_violated_invariants();
+        assert!(violated.is_empty(), "seed {seed} of {:?}: {violated:?}", runner.setup);
     }
 }
