@@ -129,6 +129,13 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
     assert!(counts["stuck"].min(counts["can decide"]) > 50);
 }
 
+fn is_reconfiguration_in_phase_2(state: &State) -> bool {
+    let reconfigurations = state.world.context().reconfigurations();
+    let leaders = state.world.leaders().iter();
+    let mut commanders = leaders.flat_map(|leader| leader.state.commanders.values());
+    commanders.any(|commander| reconfigurations.contains(&commander.pvalue.command))
+}
+
 #[test]
 fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
     let mut repaired = 0;
@@ -146,7 +153,8 @@ fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
             let may_finish = Progress::may_finish_open_slot(run.state(), None);
             // An open slot may hold a reconfiguration. Once that is in phase 2, the verdict is only
             // "may stall", and the clients and timers go on.
-            let is_in_doubt = matches!(Progress::of(run.state(), None), Progress::AtRisk(_));
+            let is_in_doubt = is_reconfiguration_in_phase_2(run.state())
+                && matches!(Progress::of(run.state(), None), Progress::AtRisk(_));
             assert!(
                 action.kind() == ActionKind::Deliver || may_finish || is_in_doubt,
                 "seed {seed}"
