@@ -88,14 +88,21 @@ fn small_file_that_would_take_very_long_is_refused_with_its_limit() {
     let wrong = choice.repeat(9);
     let question = format!(r#"kind: Question(ask: "a", right: {choice} wrong: [{wrong}])"#);
     let with_page = |fields| LESSON.replace(r#"say: "One.""#, fields);
-    let huge = r#"(format: 1, timetable: ["at 0s with delay=1 service=0 disk=0", "at 3600s"],
-        cluster: (acceptors: 99, leaders: 99, replicas: 99, clients: 99))"#;
     for (text, limit) in [
         (with_page(&question), "at most 8 wrong answers"),
         (with_page("panels: [costs, costs, costs]"), "at most 2 panels"),
-        (huge.to_owned(), "at 0.0 s: this run is full"),
     ] {
         fs::write(dir.path().join("x.ron"), text).unwrap();
         assert_refused(&dir, "check x.ron", limit);
     }
+}
+
+#[test]
+#[ignore = "takes ten seconds without --release"]
+fn timetable_for_a_huge_cluster_is_refused_once_its_run_is_full() {
+    let dir = tempdir().unwrap();
+    let huge = r#"(format: 1, timetable: ["at 0s with delay=1 service=0 disk=0", "at 3600s"],
+        cluster: (acceptors: 99, leaders: 99, replicas: 99, clients: 99))"#;
+    fs::write(dir.path().join("x.ron"), huge).unwrap();
+    assert_refused(&dir, "check x.ron", "at 0.0 s: this run is full");
 }
