@@ -1,7 +1,7 @@
 //! The lessons that are compiled into the program, and the links from each line of pseudocode to
 //! the page that explains it.
 
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, OnceLock};
 
 use crate::engine::narration::pseudocode::{CodeLine, LISTINGS, Listing};
 use crate::engine::protocol::ProtocolOptions;
@@ -34,14 +34,16 @@ macro_rules! lessons {
 ///
 /// Panics if a lesson has a syntax error, which is a bug in Paxoscope.
 pub fn built_in_lessons() -> &'static [Arc<Lesson>] {
-    static LESSONS: LazyLock<Vec<Arc<Lesson>>> = LazyLock::new(|| {
+    // A `LazyLock` would hold a pointer to the parser, which the unit tests would then compile
+    // although they never call it.
+    static LESSONS: OnceLock<Vec<Arc<Lesson>>> = OnceLock::new();
+    LESSONS.get_or_init(|| {
         let parse = |source: &BuiltInLessonSource| {
             let lesson = Lesson::parse(source.file, source.text);
             Arc::new(lesson.expect("the tests check that every built-in lesson parses"))
         };
         built_in_sources().iter().map(parse).collect()
-    });
-    &LESSONS
+    })
 }
 
 /// Returns the sources of the built-in lessons, in teaching order.
