@@ -132,8 +132,8 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
 fn is_reconfiguration_in_phase_2(state: &State) -> bool {
     let reconfigurations = state.world.context().reconfigurations();
     let leaders = state.world.leaders().iter();
-    let mut commanders = leaders.flat_map(|leader| leader.state.commanders.values());
-    commanders.any(|commander| reconfigurations.contains(&commander.pvalue.command))
+    let mut pvalues = leaders.flat_map(|leader| leader.state.commanders.keys());
+    pvalues.any(|pvalue| reconfigurations.contains(&pvalue.command))
 }
 
 #[test]
