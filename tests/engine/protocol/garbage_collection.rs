@@ -77,3 +77,48 @@ fn collecting_is_unsafe_if_replicas_have_no_disk() {
     run.apply("deliver L0>R0; restart R0; deliver R0>L0 progress");
     assert_eq!(run.violated(), [Invariant::CollectedIsPerformed]);
 }
+
+#[test]
+fn losing_vote_in_a_collected_slot_is_not_proposed_again() {
+    let mut run = collecting_run("replicas: 1");
+    run.apply("propose L0 1 A; phase2 L0 A0");
+    run.apply("propose L1 1 B; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2");
+    run.apply("deliver L1>R0; deliver R0>L1; deliver L1>A1 collect");
+    // A1 has forgotten B, which is chosen, so the only reported vote is the one for A.
+    run.apply("elect L0 2; phase1 L0 A0 A1; deliver all");
+    assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn late_progress_report_does_not_hold_back_collection() {
+    let mut run = collecting_run("");
+    run.apply("propose L0 1 A; phase2 L0 A0 A1; deliver L0>R0; deliver L0>R1");
+    run.apply("propose L0 2 B; phase2 L0 2 A0 A1; deliver L0>R0; deliver L0>R1");
+    run.apply("deliver R0>L0 progress(3); deliver R0>L0 progress(2); deliver R1>L0 progress(3)");
+    assert!(run.state.world.leaders()[0].state.proposals.is_empty());
+}
+
+#[test]
+fn leader_keeps_the_decision_of_the_first_slot_that_is_not_collected() {
+    let mut run = collecting_run("replicas: 1, leaders: 1");
+    run.apply("put k A; deliver C0>R0; deliver R0>L0; put k B; deliver C0>R0; deliver R0>L0");
+    run.apply("phase2 L0 A0 A1; drop L0>R0 decision(2, B); deliver all");
+    run.apply("resend R0; deliver all");
+    assert_eq!(run.value_at(0), Some("B"));
+}
+
+#[test]
+fn late_collect_does_not_lower_an_acceptors_gc_slot() {
+    let mut run = collecting_run("replicas: 1");
+    run.apply("propose L0 1 A; phase2 L0 A0 A1; deliver L0>R0; deliver R0>L0");
+    run.apply("propose L0 2 B; phase2 L0 2 A0 A1; deliver L0>R0; deliver R0>L0");
+    run.apply("deliver L0>A0 collect(3); deliver L0>A0 collect(2)");
+    assert_eq!(run.state.world.acceptors()[0].state.gc_slot, Slot(3));
+}
+
+#[test]
+fn acceptor_that_a_reconfiguration_has_added_collects_too() {
+    let mut run = collecting_run("standby: 1");
+    run.apply("option window 1; reconfigure A3; deliver all; put k v; deliver all");
+    assert_eq!(run.state.world.acceptors()[3].state.gc_slot, Slot(3));
+}

@@ -50,3 +50,18 @@ fn read_through_the_log_is_fresh_even_at_a_lagging_replica() {
     assert_eq!(responses.values().next().unwrap().to_string(), "new");
     assert_eq!(run.violated(), []);
 }
+
+#[test]
+fn read_that_misses_a_completed_purchase_is_stale() {
+    let mut run = Run::new("options: (bugs: [local_reads])");
+    run.apply("elect L0; deliver all; partition R1; Buy seat Ann; deliver all; heal");
+    run.apply("get seat; deliver C0>R1; deliver R1>C0");
+    assert_eq!(run.violated(), [Invariant::ReadsAreFresh]);
+}
+
+#[test]
+fn old_value_is_fresh_if_it_was_written_again() {
+    let mut run = Run::new("");
+    run.apply("elect L0; put k v; deliver all; put k v; deliver all; get k; deliver all");
+    assert_eq!(run.violated(), []);
+}

@@ -411,3 +411,41 @@ fn random_runs_find_the_bugs_of_reconfiguration() {
         assert!(is_caught, "{bug}");
     }
 }
+
+#[test]
+fn reconfigurations_take_effect_in_the_order_of_their_slots() {
+    let mut run = Run::new("cluster: (standby: 2, replicas: 1, leaders: 1), options: (window: 1)");
+    run.apply("elect L0; deliver all; reconfigure A3; reconfigure A4");
+    // The second request overtakes the first.
+    run.apply("deliver C0>R0 request(B); deliver all; put k v; deliver all");
+    assert_eq!([voters(&run, 2), voters(&run, 3)], [[4], [3]]);
+}
+
+#[test]
+fn late_proposal_does_not_give_a_higher_slot_a_second_commander() {
+    let mut run = Run::new("cluster: (standby: 1, replicas: 1, leaders: 1), options: (window: 2)");
+    run.apply("elect L0; reconfigure A3; deliver all; put a 1; deliver all; put b 2; deliver all");
+    run.apply("put c 3; deliver C0>R0; put d 4; deliver C0>R0");
+    run.apply("deliver R0>L0 propose(5, E); deliver R0>L0 propose(4, D)");
+    run.apply("resend R0; deliver R0>L0 propose(5, E)");
+    assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn scout_ignores_a_rejection_from_outside_its_configuration() {
+    let mut run = Run::new("cluster: (standby: 1, replicas: 1), options: (window: 1)");
+    run.apply("elect L1; deliver L1>A2; elect L0; phase1 L0 A0 A1");
+    run.apply("reconfigure A3; deliver C0>R0; deliver R0>L0; phase2 L0 A0 A1; deliver L0>R0");
+    // This proposal starts a scout for A3, in the same ballot.
+    run.apply("put k v; deliver C0>R0; deliver R0>L0");
+    run.apply("deliver L0>A2 p1a; deliver A2>L0");
+    assert!(run.state.world.leaders()[0].state.active);
+}
+
+#[test]
+fn direct_proposal_for_a_high_slot_bars_a_reconfiguration_even_after_a_lower_one() {
+    let mut run = Run::new("");
+    run.apply("propose L0 9 A; propose L0 1 B");
+    let error = run.try_apply("reconfigure A0 A1").unwrap_err();
+    assert!(error.contains("slot 9"), "{error}");
+}

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use paxoscope::engine::protocol::Bug;
 use paxoscope::engine::sim::{Action, Invariant, State};
-use paxoscope::engine::syntax::{Scenario, parse_action};
+use paxoscope::engine::syntax::{Scenario, parse_actions};
 
 /// Loads `tests/scenarios/{name}.ron`.
 pub(super) fn load_scenario(name: &str) -> Scenario {
@@ -20,20 +20,20 @@ fn load(path: &str) -> Scenario {
     Scenario::parse(path, &text).unwrap_or_else(|error| panic!("{error}"))
 }
 
-pub(super) struct Run {
-    pub(super) state: State,
+pub(crate) struct Run {
+    pub(crate) state: State,
     violated: BTreeSet<Invariant>,
 }
 
 impl Run {
     /// Starts a run from the fields of a scenario file, such as `cluster: (servers: 3)`.
-    pub(super) fn new(fields: &str) -> Self {
+    pub(crate) fn new(fields: &str) -> Self {
         let scenario = Scenario::parse("test", &format!("(format: 1, {fields})"));
         Self::from_scenario(&scenario.unwrap_or_else(|error| panic!("{error}")))
     }
 
     /// Starts a run and applies all of the scenario's actions.
-    pub(super) fn from_scenario(scenario: &Scenario) -> Self {
+    pub(crate) fn from_scenario(scenario: &Scenario) -> Self {
         let mut run = Self {
             state: State::new(&scenario.setup().unwrap()).unwrap(),
             violated: BTreeSet::new(),
@@ -45,7 +45,7 @@ impl Run {
     }
 
     /// Applies actions that are separated by semicolons.
-    pub(super) fn apply(&mut self, lines: &str) {
+    pub(crate) fn apply(&mut self, lines: &str) {
         for line in lines.split(';') {
             if let Err(error) = self.try_apply(line) {
                 panic!("{line}: {error}");
@@ -53,10 +53,12 @@ impl Run {
         }
     }
 
-    /// Applies one action, or returns the message of its syntax or precondition error.
-    pub(super) fn try_apply(&mut self, line: &str) -> Result<(), String> {
-        let action = parse_action(line.trim(), &self.state.world);
-        self.try_action(&action.map_err(|error| error.to_string())?)
+    /// Applies one action or shorthand, such as `phase1 L0 A0`. Returns the message of its syntax
+    /// or precondition error.
+    pub(crate) fn try_apply(&mut self, line: &str) -> Result<(), String> {
+        let actions = parse_actions(line.trim(), &self.state.world);
+        let actions = actions.map_err(|error| error.to_string())?;
+        actions.iter().try_for_each(|action| self.try_action(action))
     }
 
     fn try_action(&mut self, action: &Action) -> Result<(), String> {
@@ -67,7 +69,7 @@ impl Run {
     }
 
     /// Delivers messages until none is deliverable.
-    pub(super) fn deliver_all(&mut self) {
+    pub(crate) fn deliver_all(&mut self) {
         loop {
             let next = self.state.world.deliverable_messages().next().cloned();
             let Some(envelope) = next else { return };
@@ -76,7 +78,7 @@ impl Run {
     }
 
     /// Applies each of `actions`, and delivers all the messages that it causes.
-    pub(super) fn apply_and_deliver(&mut self, actions: &str) {
+    pub(crate) fn apply_and_deliver(&mut self, actions: &str) {
         for action in actions.split(';') {
             self.apply(action);
             self.deliver_all();
@@ -84,18 +86,18 @@ impl Run {
     }
 
     /// Returns the invariants that have been violated at any point.
-    pub(super) fn violated(&self) -> Vec<Invariant> {
+    pub(crate) fn violated(&self) -> Vec<Invariant> {
         self.violated.iter().copied().collect()
     }
 
     /// Returns the value of the key `k` at the replica with index `replica`.
-    pub(super) fn value_at(&self, replica: usize) -> Option<&str> {
+    pub(crate) fn value_at(&self, replica: usize) -> Option<&str> {
         let app = &self.state.world.replicas()[replica].state.app;
         app.get("k").map(String::as_str)
     }
 
     /// Returns `true` if the first client has a response for `command`.
-    pub(super) fn is_answered(&self, command: &str) -> bool {
+    pub(crate) fn is_answered(&self, command: &str) -> bool {
         let responses = &self.state.world.clients()[0].state.responses;
         responses.keys().any(|id| id.name().as_str() == command)
     }
