@@ -1,9 +1,10 @@
 //! The invariants catch injected bugs in random runs. For correct Paxos, see `properties.rs`.
 
 use paxoscope::engine::protocol::{Bug, Cluster, LeaderId, Op, ProtocolOptions, Slot};
-use paxoscope::engine::sim::{Action, CommandArgument, DirectProposal, Setup, State};
+use paxoscope::engine::sim::{Action, CommandArgument, DirectProposal, Invariant, Setup, State};
 
 use crate::common::random_run::Schedule;
+use crate::engine::protocol::run::Run;
 
 /// Returns `true` if a random run with faults violates an invariant within 600 steps.
 fn run_finds_violation(setup: &Setup, seed: u64) -> bool {
@@ -76,4 +77,48 @@ fn proposal_without_a_client_request_violates_no_invariant() {
         next = state.world.network().all_copies().next().cloned().map(Action::Deliver);
     }
     assert_eq!(state.world.replicas()[0].state.log.len(), 1);
+}
+
+#[test]
+fn leader_needs_only_the_phase_1_quorum_to_be_active() {
+    let mut run = Run::new("options: (phase1_quorum: 1, phase2_quorum: 3)");
+    run.apply("elect L0; phase1 L0 A0");
+    assert!(run.state.world.leaders()[0].state.active);
+    assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn lost_vote_is_noticed_in_the_first_slot_that_is_not_collected() {
+    let mut run = Run::new("options: (first_slot: 0, bugs: [forget_accepted])");
+    run.apply("propose L0 0 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0; restart A0");
+    assert_eq!(run.violated(), [Invariant::AcceptedIsKept]);
+}
+
+#[test]
+fn promise_in_flight_need_not_report_a_later_vote_in_its_own_ballot() {
+    let mut run = Run::new("");
+    run.apply("propose L0 1 A; elect L0; deliver L0>A2 p1a; phase1 L0 A0 A1; deliver L0>A2 p2a");
+    // A changed option makes the monitor check the whole state again.
+    run.apply("option window 3");
+    assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn proposal_against_a_chosen_command_is_not_excused_by_a_later_correct_one() {
+    let mut run = Run::new("options: (bugs: [ignore_pvalues])");
+    run.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1");
+    run.apply("propose L1 1 B; elect L1; phase1 L1 A0 A1");
+    run.apply("elect L0 2; phase1 L0 A0 A1");
+    let violations = run.state.monitor.violations();
+    assert!(
+        violations.iter().any(|violation| violation.invariant() == Invariant::ProposalsAreSafe)
+    );
+}
+
+#[test]
+fn shrinking_the_window_does_not_blame_earlier_proposals() {
+    let mut run = Run::new("");
+    run.apply("put a 1; deliver C0>R0; put b 2; deliver C0>R0; option window 1");
+    run.apply("put c 3; deliver C0>R0");
+    assert_eq!(run.violated(), []);
 }

@@ -5,15 +5,16 @@
 use std::time::Duration;
 
 use itertools::Itertools;
-use paxoscope::engine::protocol::{Bug, LocalDelivery, OnPreempted, Op};
+use paxoscope::engine::protocol::{Bug, LeaderId, LocalDelivery, OnPreempted, Op, Phase, Slot};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
-    Action, ActionKind, BackOff, CommandSubmissionMode, Progress, Repair, Simulation, State,
-    TimingSettings,
+    Action, ActionKind, BackOff, CommandSubmissionMode, NewCommandBlocker, Progress, Repair,
+    Simulation, State, TimingSettings,
 };
 use paxoscope::engine::timeline::{RunTree, TimedRun, next_timed_action, suggested_action};
 
 use super::stall_diagnosis::{random_fault, random_setup};
+use crate::engine::protocol::run::Run;
 
 /// Returns a run of random length with random faults. One run in three has a clock.
 fn random_run(seed: u64) -> RunTree {
@@ -180,4 +181,60 @@ fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
         }
     }
     assert!(repaired > 20, "{repaired}");
+}
+
+#[test]
+fn leader_does_not_defer_to_a_rival_if_either_the_ping_or_the_pong_is_lost() {
+    for link in ["L0 > L1", "L1 > L0"] {
+        let mut run = Run::new("");
+        run.apply("elect L0; deliver all; elect L1; deliver all");
+        run.apply(&format!("partition {link}"));
+        let rivals = NewCommandBlocker::CompetingLeaders(LeaderId(0), LeaderId(1));
+        assert_eq!(Progress::of(&run.state, None), Progress::AtRisk(rivals), "{link}");
+    }
+}
+
+#[test]
+fn one_election_for_each_leader_is_not_yet_a_duel() {
+    let mut run = Run::new("options: (on_preempted: rescout)");
+    run.apply("propose L0 1 A; elect L0; elect L1");
+    assert!(matches!(Progress::of(&run.state, None), Progress::AtRisk(_)));
+    run.apply("elect L0");
+    assert_eq!(Progress::of(&run.state, None), Progress::Duel(3, Slot(1)));
+}
+
+#[test]
+fn active_leader_that_may_be_preempted_needs_a_phase_1_quorum() {
+    let mut run = Run::new("options: (phase1_quorum: 3, phase2_quorum: 1)");
+    run.apply("elect L0; deliver all; elect L1; deliver L1>A0; crash L1; crash A2");
+    let progress = Progress::of(&run.state, None);
+    let blocker = progress.structural_blocker();
+    assert!(matches!(blocker, Some(NewCommandBlocker::NoQuorum(_, Phase::One, _))), "{progress:?}");
+}
+
+#[test]
+fn replica_is_behind_if_only_the_acceptors_remember_that_slots_were_collected() {
+    let mut run =
+        Run::new("cluster: (replicas: 3, leaders: 1), options: (garbage_collection: true)");
+    run.apply("crash R2; elect L0; put k v; deliver all");
+    run.apply("crash R0; crash R1; restart R2; restart L0");
+    let progress = Progress::of(&run.state, None);
+    let blocker = progress.structural_blocker();
+    assert!(matches!(blocker, Some(NewCommandBlocker::ReplicaBehind(_))), "{progress:?}");
+}
+
+#[test]
+fn commander_that_has_exited_blocks_nothing_while_its_preempted_is_in_flight() {
+    let mut run = Run::new("options: (local: stepped)");
+    run.apply("elect L0; deliver all; elect L1; deliver L1>A0; crash L1");
+    run.apply("propose L0 1 A; deliver L0>A0 p2a; deliver A0>L0 p2b");
+    assert_eq!(Progress::of(&run.state, None), Progress::CanDecide);
+}
+
+#[test]
+fn promise_in_flight_does_not_count_as_a_vote_for_an_open_slot() {
+    let mut run = Run::new("cluster: (leaders: 1)");
+    run.apply("propose L0 1 A; elect L0; deliver L0>A2 p1a; phase1 L0 A0 A1");
+    run.apply("partition L0 > A1 A2");
+    assert!(!Progress::may_finish_open_slot(&run.state, None));
 }
