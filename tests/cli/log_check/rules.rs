@@ -344,3 +344,19 @@ fn proposal_without_any_promise_is_not_blamed_on_duplicated_replies() {
     let text = Log::new().propose("L0", [0, 0], 1, "A").assert_breaks(LogRule::QuorumOfPromises);
     assert!(text.contains("no acceptor has promised") && !text.contains("duplicated"), "{text}");
 }
+
+#[test]
+fn proposal_may_follow_a_command_that_is_reported_in_two_ballots() {
+    Log::new()
+        .elect()
+        .propose("L0", [0, 0], 1, "A")
+        .vote("A0", [0, 0], 1, "A")
+        .promise("A0", [1, 0], &[([0, 0], 1, "A")])
+        .promise("A1", [1, 0], &[])
+        .propose("L0", [1, 0], 1, "A")
+        .vote("A1", [1, 0], 1, "A")
+        .promise("A0", [2, 1], &[([0, 0], 1, "A")])
+        .promise("A1", [2, 1], &[([1, 0], 1, "A")])
+        .propose("L1", [2, 1], 1, "A")
+        .assert_passes();
+}
