@@ -92,6 +92,21 @@ fn shell_examples_succeed() {
     }
 }
 
+#[cfg(unix)]
+#[test]
+fn documented_count_of_results_passes_on_no_control_characters() {
+    let dir = tempdir().unwrap();
+    let line = "roles/6, wrong at the first try: Who is active?";
+    let results = ["\n", "\r\n", "<br>", "\x1b[2J\n"].map(|ending| format!("{line}{ending}"));
+    fs::create_dir(dir.path().join("results")).unwrap();
+    fs::write(dir.path().join("results/all.txt"), results.concat()).unwrap();
+    let guide = read("docs/teaching.md");
+    let command = guide.lines().find(|line| line.starts_with("grep ")).unwrap();
+    let output =
+        std::process::Command::new("sh").args(["-c", command]).current_dir(&dir).output().unwrap();
+    assert_eq!(String::from_utf8_lossy(&output.stdout).trim(), format!("4 {line}"));
+}
+
 #[test]
 fn documented_timetable_can_be_simulated() {
     let dir = tempdir().unwrap();
