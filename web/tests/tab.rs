@@ -812,3 +812,10 @@ fn announcements_of_a_long_timed_run_stay_short() {
         assert!(text.split_whitespace().count() <= max_words, "{key}: {text}");
     }
 }
+
+#[test]
+fn added_lesson_is_listed_by_how_it_arrived() {
+    let mut tab = Browser::with_lesson().open("").on_phone();
+    tab.tap("Lessons");
+    assert!(tab.text().contains("From files and links"), "{}", tab.text());
+}

@@ -112,7 +112,7 @@ impl ContentLibrary {
     /// Returns the heading under which `lesson` is listed.
     pub fn lesson_group(&self, lesson: &Arc<Lesson>) -> &'static str {
         let is_custom = self.custom_lessons.iter().any(|custom| Arc::ptr_eq(custom, lesson));
-        lesson.track.filter(|_| !is_custom).map_or("From your lecturer", LessonTrack::heading)
+        lesson.track.filter(|_| !is_custom).map_or("From files and links", LessonTrack::heading)
     }
 
     /// Returns the lesson with the id `id`.
