@@ -84,6 +84,39 @@ test("the page says what it is and where to start, even from a file", async () =
   await page.waitForURL(/#introduction$/)
 })
 
+// Opens the page as a server with the Content-Security-Policy `policy` sends it. The page's global
+// `violations` lists the directives that have blocked something.
+async function openWithPolicy(policy) {
+  const page = await (await browser.newContext(DESKTOP)).newPage()
+  await page.addInitScript(() => {
+    window.violations = []
+    addEventListener("securitypolicyviolation", event => violations.push(event.effectiveDirective))
+  })
+  await page.route(site.url, route => route.fulfill({ path: PAGE_FILE, headers: { "content-security-policy": policy } }))
+  await page.goto(site.url)
+  return page
+}
+
+for (const policy of ["default-src 'self'", "script-src 'self' 'unsafe-inline'", "style-src 'self'", "sandbox"]) {
+  test(`with the policy ${policy}, the page says that the site may block it`, async () => {
+    const page = await openWithPolicy(policy)
+    await waitForText(page, "This site may block it", "#status")
+    assert(!await page.isVisible("#description"))
+  })
+}
+
+test("the policy that the guide recommends blocks nothing", async () => {
+  const guide = readFileSync(new URL("../../docs/browser.md", import.meta.url), "utf8")
+  const page = await openWithPolicy(guide.match(/^Content-Security-Policy: (.*)/m)[1])
+  await page.click("#licenses")
+  await page.click("#dialog button")
+  await dropLesson(page, LESSON)
+  await press(page, "End")
+  await page.click("#copy")
+  await waitForText(page, "Copied your result.", "#description")
+  assert.deepEqual(await page.evaluate(() => violations), [])
+})
+
 test("a student clicks from the home screen to a copied result", async () => {
   const page = await open("")
   await click(page, "Start here")
