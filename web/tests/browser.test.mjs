@@ -781,3 +781,21 @@ test("in an iframe, the page takes the focus only when it is clicked", async () 
   await press(page, "Space")
   await waitForText(frame, "2 of 14")
 })
+
+test("whoever tabs into an iframe sees the way out, until they use the app", async () => {
+  const page = await open("")
+  const body = `<iframe src="/#introduction" width="900" height="620"></iframe><a href="/">Week 6</a>`
+  await page.route("**/course", route => route.fulfill({ contentType: "text/html", body }))
+  await page.goto(`${site.url}course`)
+  const frame = page.frameLocator("iframe")
+  await waitForText(frame, "1 of 14")
+  const showsWayOut = () => frame.locator("body").evaluate(() => document.elementFromPoint(450, 10).id === "wayOut")
+  assert(!await showsWayOut())
+  for (const [key, isShown] of [["Tab", true], ["Tab", true], ["Escape", true], ["Space", false], ["Tab", false]]) {
+    await press(page, key)
+    assert.equal(await showsWayOut(), isShown, key)
+  }
+  await press(page, "Escape", "Shift+Tab")
+  await press(page, ...Array(await frame.locator("#bar button:visible").count()).fill("Tab"))
+  await page.locator("a:focus").waitFor()
+})
