@@ -67,7 +67,8 @@ pub struct ClickArea {
     pub height: u16,
     /// The number to report in [`Event::Click`](crate::Event::Click).
     pub target: usize,
-    /// Whether it is outlined under the pointer. The backdrop of a popup is not.
+    /// Whether it is outlined under the pointer. The backdrop of a popup is not, nor is a box that
+    /// ignores clicks.
     pub has_outline: bool,
 }
 
@@ -114,7 +115,7 @@ pub(crate) fn render(
         y: area.y,
         width: area.width,
         height: area.height,
-        has_outline: target != ClickTarget::Backdrop,
+        has_outline: target != ClickTarget::Backdrop && !app.ignores_click_on(&target),
         target: html::register_click_target(target, &mut targets),
     });
     let (toolbar, menu) = toolbar::buttons(app);

@@ -769,6 +769,14 @@ test("laptop: the choice under the pointer is outlined, and the space beside it 
   assert.doesNotMatch(await gridText(page), /WRONG/)
 })
 
+test("laptop: a box of a lesson is outlined only once a node is asked for", async () => {
+  const page = await open("#introduction/8", LAPTOP)
+  await page.mouse.move(...await positionOf(page, "Acceptor A2"))
+  assert(!await page.isVisible("#outline"))
+  await press(page, "i")
+  assert(await page.isVisible("#outline"))
+})
+
 test("in an iframe, the page takes the focus only when it is clicked", async () => {
   const page = await open("")
   const body = `<p style="height: 2000px">Week 5</p><iframe src="/#introduction" width="900" height="620"></iframe>`

@@ -88,6 +88,11 @@ impl PanelState {
         self.size
     }
 
+    /// Returns `true` if the user has opened the panel, and it shows the State tab.
+    pub(super) fn is_inspecting(&self) -> bool {
+        self.size != PanelSize::Automatic && self.tab() == PanelTab::State
+    }
+
     /// Returns the node in the State tab. `None` means whichever node acted last.
     pub const fn inspected(&self) -> Option<ProcessId> {
         self.inspected

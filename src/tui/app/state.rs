@@ -146,6 +146,9 @@ impl App {
         if *target == ClickTarget::Backdrop || self.unreachable_votes().is_some() {
             return self.handle_key(Key::Esc);
         }
+        if self.ignores_click_on(target) {
+            return Vec::new();
+        }
         self.handle_input(|app| {
             let command = match app.overlay() {
                 Some(_) => app.overlays.handle_click(target)?,
@@ -153,6 +156,18 @@ impl App {
             };
             command.map_or(Ok(FollowUp::Nothing), |command| app.update(command))
         })
+    }
+
+    /// Returns `true` if `target` is a box on a lesson's page, unless a prompt or the open State tab
+    /// asks for a node. A beginner who clicks on a box would otherwise be shown the invariants.
+    pub fn ignores_click_on(&self, target: &ClickTarget) -> bool {
+        let asks_for_node = match self.overlay() {
+            Some(Overlay::TargetPrompt(prompt)) => !prompt.nodes().is_empty(),
+            Some(_) => false,
+            None => self.panel.is_inspecting(),
+        };
+        let is_in_lesson = self.session().and_then(Session::guide).is_some();
+        matches!(target, ClickTarget::Node(_)) && is_in_lesson && !asks_for_node
     }
 
     /// Returns what a click on `target` means while no overlay is open.

@@ -32,6 +32,21 @@ fn click_on_a_node_inspects_it() {
 }
 
 #[test]
+fn click_on_a_box_of_a_page_counts_only_if_a_node_is_asked_for() {
+    let mut tui = sample_page(QUESTION_PAGE);
+    let page = tui.text();
+    assert_eq!(tui.click_on("Acceptor A1").text(), page);
+
+    let [first, second] = ["A0", "A1"].map(|name| ClickTarget::Node(name.parse().unwrap()));
+    tui.press("i").click(&first).shows("A0 ([i] select node)");
+    tui.click(&second).shows("A1 ([i] select node)");
+    assert_eq!(tui.press("esc").click(&first).text(), page);
+
+    assert!(tui.press("c").click(&second).is_in_experiment());
+    tui.click(&first).shows("A0 ([i] select node)");
+}
+
+#[test]
 fn faults_can_be_injected_by_mouse_alone() {
     let mut tui = sandbox_after("elect L0");
     tui.resize(100, 30);
