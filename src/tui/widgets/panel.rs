@@ -111,7 +111,11 @@ pub(super) fn tab_lines(
             executed_then_full_code_lines(history, width)
         }
         PanelTab::Code => executed_code_lines(history, width),
-        PanelTab::State => state_tab_lines(history, panel.inspected(), device, width),
+        PanelTab::State => [
+            process_state_lines(history, panel.inspected(), device, width),
+            invariant_lines(history, width),
+        ]
+        .concat(),
         PanelTab::Log => log_tab_lines(history, width),
     };
     *scroll = (*scroll).clamp(0, lines.len().saturating_sub(height.into()) as isize);
@@ -360,7 +364,8 @@ pub(super) fn with_no_break_spaces_in_brackets(code: &str) -> String {
 /// Maximum number of list entries shown. The newest are kept.
 const MAX_LIST_ENTRIES: usize = 24;
 
-fn state_tab_lines(
+/// Returns the upper part of the State tab: the fields of one process.
+pub(super) fn process_state_lines(
     history: &RunHistory<'_>,
     inspected: Option<ProcessId>,
     device: InputDevice,
@@ -386,17 +391,25 @@ fn state_tab_lines(
                 .map(|row| highlight_notation(row, PLAIN)),
         );
     }
-    // The name of a violated invariant could be the answer to a question about a bug.
-    if history.spoiler != Some(Spoiler::Answer) {
-        lines.extend(invariant_lines(history, width));
-    }
     lines
 }
 
+/// Returns the invariants that the run has violated so far. Returns `None` during a question,
+/// because the name of one could be the answer.
+pub(super) fn violated_invariants(history: &RunHistory<'_>) -> Option<Vec<Invariant>> {
+    if history.spoiler == Some(Spoiler::Answer) {
+        return None;
+    }
+    let violated = history.run.state().monitor.ever_violated_invariants();
+    Some(Invariant::ALL.into_iter().filter(|invariant| violated.contains(invariant)).collect())
+}
+
 fn invariant_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
+    let Some(violated) = violated_invariants(history) else {
+        return Vec::new();
+    };
     let wrap = |text: &str| wrap_with_hanging_indent(text, width, "  ");
     let mut lines = vec![heading_line("Invariants", width)];
-    let violated = history.run.state().monitor.ever_violated_invariants();
     for invariant in Invariant::ALL {
         let (mark, style) = if violated.contains(&invariant) {
             ("violated", FAULT.patch(BOLD))

@@ -1,5 +1,6 @@
 //! The screen in words: its whole *description*, and the *announcement* of what a key has changed.
 
+use paxoscope::engine::sim::Invariant;
 use paxoscope::tui::scene::MainContent;
 use paxoscope::tui::widgets::screens::description::Announcer;
 
@@ -31,6 +32,34 @@ fn every_step_announces_each_new_line_and_no_unchanged_box() {
             assert!(boxes.all(|line| !before.contains(line)), "{seed}: {announcement:?}");
         });
     }
+}
+
+#[test]
+fn state_tab_names_only_the_violated_invariants() {
+    let named_in = |text: &str| {
+        Invariant::ALL
+            .into_iter()
+            .filter(|invariant| text.contains(invariant.meaning()))
+            .collect::<Vec<_>>()
+    };
+    let safe = announcement_of(&mut sandbox(), "i A 0");
+    assert!(safe.contains("ballot_num") && safe.contains("All invariants hold."), "{safe}");
+    assert_eq!(named_in(&safe), []);
+
+    let mut tui = sandbox();
+    let broken = announcement_of(tui.press("! enter B end"), "i A 0");
+    let violated = tui.app.session().unwrap().run().state().monitor.ever_violated_invariants();
+    assert!(!broken.contains("All invariants hold."), "{broken}");
+    for invariant in Invariant::ALL {
+        assert_eq!(
+            named_in(&broken).contains(&invariant),
+            violated.contains(&invariant),
+            "{broken}"
+        );
+    }
+
+    let question = announcement_of(&mut sample_page(QUESTION_PAGE), "i A 0");
+    assert!(question.contains("Panel: State") && !question.contains("invariant"), "{question}");
 }
 
 #[test]

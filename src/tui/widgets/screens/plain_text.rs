@@ -10,13 +10,15 @@ use ratatui::text::Line;
 use super::home;
 use crate::engine::narration::join_with_and;
 use crate::engine::narration::pseudocode::{LineStatus, OwnerCode};
-use crate::engine::sim::{Action, Detail};
+use crate::engine::sim::{Action, Detail, Invariant};
 use crate::engine::syntax::{PagePanel, strip_markdown};
 use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, PanelTab, TextInput, TextPanel};
 use crate::tui::scene::{MainContent, RunHistory, Scene};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
 use crate::tui::widgets::charts::slot_strip::SlotStrip;
-use crate::tui::widgets::panel::{cost_table_lines, tab_lines};
+use crate::tui::widgets::panel::{
+    cost_table_lines, process_state_lines, tab_lines, violated_invariants,
+};
 use crate::tui::widgets::sequence::lifelines::delivers_late_reply;
 use crate::tui::widgets::text::role_name;
 use crate::tui::widgets::{help, menu};
@@ -120,11 +122,32 @@ fn tabbed_panel_passages(app: &App, history: &RunHistory<'_>) -> Vec<String> {
             sequence_diagram_as_sentences(history, first_step)
         }
         PanelTab::Events => lines().chunks(1).map(to_passage).collect(),
-        PanelTab::Code | PanelTab::State | PanelTab::Costs | PanelTab::Log => {
+        PanelTab::State => {
+            let fields = process_state_lines(
+                history,
+                panel.inspected(),
+                app.input_device(),
+                PANEL_SIZE.width,
+            );
+            let invariants = violated_invariants(history).as_deref().map(describe_invariants);
+            chain([to_passage(&fields)], invariants).collect()
+        }
+        PanelTab::Code | PanelTab::Costs | PanelTab::Log => {
             vec![to_passage(&lines())]
         }
     };
     chain([format!("Panel: {}", panel.tab())], contents).collect()
+}
+
+/// Names only the `violated` invariants, because the whole list takes minutes to hear.
+fn describe_invariants(violated: &[Invariant]) -> String {
+    if violated.is_empty() {
+        return "All invariants hold.".to_owned();
+    }
+    let describe = |invariant: &Invariant| {
+        format!("Violated invariant: {invariant}. It says: {}", invariant.meaning())
+    };
+    violated.iter().map(describe).join("\n")
 }
 
 /// Joins `lines`, without the rules that follow headings.
