@@ -716,6 +716,17 @@ for (const [name, device] of Object.entries({ phone: PHONE, "phone-landscape": t
   })
 }
 
+test("phone: a takeover with many messages leaves room for the next step", async () => {
+  const page = await open("#sandbox", { ...PHONE, reducedMotion: "reduce" })
+  await press(page, ...Array(19).fill("Space"), "p", "L", "0", ...Array(4).fill("Space"))
+  await waitForText(page, /Sandbox.*safe.*can.decide/, "#text p")
+  await assertReadable(page.locator("#text p", { hasText: "Next:" }))
+  const [left, right] = [await page.locator("#moreText").boundingBox(), await page.locator("#moreMessages").boundingBox()]
+  assert.equal(left.y, right.y)
+  await tapInSight(page.locator("#moreText"))
+  assert(await page.locator("#text").evaluate(text => text.scrollTop) > 0)
+})
+
 test("phone: the fault menu shows all its entries", async () => {
   const page = await open("#sandbox", PHONE)
   await tap(page, "faults")

@@ -588,6 +588,14 @@ fn primary_button_makes_progress_but_never_chooses_for_the_user() {
 }
 
 #[test]
+fn verdicts_share_the_line_of_the_title_only_if_they_fit() {
+    for (link, shares_line) in [("#sandbox", true), ("#timed", false)] {
+        let text = Browser::default().open(link).on_phone().text();
+        assert_eq!(text.lines().next().unwrap().contains("safe"), shares_line, "{text}");
+    }
+}
+
+#[test]
 fn tap_in_the_picture_does_not_advance_a_lesson_behind_a_panel() {
     let open = || Browser::default().open("#introduction").on_phone();
     for area in open().response.screen.areas.iter().filter(|area| area.height == 1) {

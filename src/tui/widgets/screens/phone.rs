@@ -3,7 +3,7 @@
 //! ```text
 //! ╭ Acceptor A0 ──╮╭ Acceptor A1 ──╮     render_cluster_if_visible
 //! ╰───────────────╯╰───────────────╯
-//! Sandbox                                render_text_sections: the title,
+//! Sandbox   ✓ safe  ✓ can decide         render_text_sections: the title,
 //! Next: A0 receives p1a(0.0) from L0.    the narration, and a body such as a menu
 //! 1 L0 → A0: p1a(0.0) next               render_tap_targets: what a tap can pick
 //! ```
@@ -116,7 +116,7 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
     }
     let scene = app.scene_to_draw();
     let mut sections = vec![
-        title_section(app, scene.as_ref()),
+        title_section(app, scene.as_ref(), width),
         narration_section(app, scene.as_ref().filter(|_| app.overlay().is_none())),
     ];
     if let Some(body) = body_section(app, scene.as_ref(), width) {
@@ -255,7 +255,7 @@ fn has_user_opened_panel(app: &App) -> bool {
 
 /// Returns the title, a status, and a warning if the work is not being saved. The status is the
 /// position in a lesson, or else the verdicts on safety and progress.
-fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
+fn title_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> PhoneSection {
     let heading = app.heading();
     let frame = app.session().and_then(Session::frame);
     // Omit the lesson's name in two cases: a question or a task needs the room, and the student's
@@ -271,9 +271,11 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
         None => Line::from(parts.iter().filter(|part| !part.is_empty()).join(" · ")),
     };
     let title = Span::styled(heading.title, BOLD);
+    // After "Experiment on slides/31", the line would wrap in the middle of a verdict.
+    let has_room_for_verdicts = frame.is_none() && title.width() + status.width() < width.into();
     let mut lines = if is_cluster_replaced_by_menu(app) {
         Vec::new()
-    } else if omits_lesson {
+    } else if omits_lesson || has_room_for_verdicts {
         vec![chain([title, Span::raw("  ")], status).collect()]
     } else {
         vec![title.into(), status]
