@@ -692,6 +692,15 @@ test("phone: a question shows all its choices, or says that there are more", asy
   assert(cutOff.length <= questions.length / 10)
 })
 
+test("phone: an answer that is shown is in sight, without the wrong choices", async () => {
+  const page = await open("#preemption/6", PHONE)
+  await tap(page, "A is already chosen")
+  assert.equal(await page.locator("#text button").count(), 4)
+  await tap(page, "show the answer")
+  assert.equal(await page.locator("#text button").count(), 1)
+  await assertReadable(page.locator("#text button", { hasText: "✓" }))
+})
+
 test("phone: taps on the hint scroll, and not even one too many picks a choice", async () => {
   const page = await open("#preemption/6", touchScreen(750, 300))
   await waitForText(page, "more choices", "#moreText")

@@ -97,7 +97,7 @@ impl TextPanelHeight {
 
 /// Returns a copy of `text`. Once the right answer is shown, the copy keeps only that choice and
 /// the selected one.
-fn without_choices_that_are_ruled_out(text: &TextPanel) -> TextPanel {
+pub(super) fn without_choices_that_are_ruled_out(text: &TextPanel) -> TextPanel {
     let mut trimmed = text.clone();
     if text.choices.iter().any(|choice| choice.grade == Some(Grade::Right)) {
         trimmed.choices.retain(|choice| choice.grade == Some(Grade::Right) || choice.is_selected);

@@ -338,13 +338,14 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Phon
             })
         }
         (None, Some(scene)) if has_user_opened_panel(app) => panel_section(app, scene, width),
-        (None, Some(_)) => lesson_text_section(app.text_panel()?, width),
+        (None, Some(_)) => lesson_text_section(&app.text_panel()?, width),
     })
 }
 
 /// Returns the text of a lesson. Its grade and its explanation come first, because a long text
-/// would push them out of sight.
-fn lesson_text_section(text: TextPanel, width: u16) -> PhoneSection {
+/// would push them out of sight. The wrong choices would do the same to an answer that is shown.
+fn lesson_text_section(text: &TextPanel, width: u16) -> PhoneSection {
+    let text = text_panel::without_choices_that_are_ruled_out(text);
     let has_short_buttons =
         text.choices.iter().all(|choice| display_width(&choice.text) <= MAX_SHORT_CHOICE_WIDTH);
     let feedback =
