@@ -144,7 +144,7 @@ impl TestTab {
 
     /// Returns the text that a phone shows below the cluster, and that a screen reader gets.
     fn text(&self) -> String {
-        strip_tags(&self.response.screen.text.join("\n"))
+        strip_tags(&self.response.screen.text.join("\n")).replace('\u{a0}', " ")
     }
 
     /// Returns the character grid: the whole screen, or on a phone only the cluster.
@@ -826,4 +826,11 @@ fn added_lesson_is_listed_by_how_it_arrived() {
     let mut tab = Browser::with_lesson().open("").on_phone();
     tab.tap("Lessons");
     assert!(tab.text().contains("From files and links"), "{}", tab.text());
+}
+
+#[test]
+fn phone_does_not_wrap_inside_the_counts_after_a_title() {
+    let tab = Browser::default().open("#log-gaps/8").on_phone();
+    let title = strip_tags(&tab.response.screen.text[0]).replace('\u{a0}', "~");
+    assert!(title.contains("8~of~") && title.ends_with("2~deliveries~left"), "{title}");
 }

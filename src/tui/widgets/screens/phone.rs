@@ -265,7 +265,10 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> PhoneSecti
     let lesson = if omits_lesson { String::new() } else { heading.lesson };
     let deliveries_left =
         app.text_panel().and_then(|text| text.deliveries_left).unwrap_or_default();
-    let parts = [&lesson, heading.earlier_work, &heading.position, &deliveries_left];
+    // After a long title, the browser would otherwise wrap the line inside "8 of 13".
+    let [position, deliveries_left] =
+        [heading.position, deliveries_left].map(|count| count.replace(' ', "\u{a0}"));
+    let parts = [&lesson, heading.earlier_work, &position, &deliveries_left];
     let status = match scene.filter(|_| frame.is_none()) {
         Some(scene) => Line::from(verdict_spans(scene, WIDTH_BEFORE_WRAPPING)),
         None => Line::from(parts.iter().filter(|part| !part.is_empty()).join(" · ")),
