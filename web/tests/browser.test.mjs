@@ -8,7 +8,7 @@ import { join } from "node:path"
 import { test } from "node:test"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import {
-  DESKTOP, LAPTOP, PHONE, PHONE_LANDSCAPE, TABLET, TALL_PHONE,
+  DESKTOP, LAPTOP, PHONE, PHONE_LANDSCAPE, TABLET, TABLET_LANDSCAPE, TALL_PHONE,
   browser, gridText, open, press, site, tap, touchScreen, waitForAnimationEnd, waitForText,
 } from "./chromium.mjs"
 import { PAGE_FILE, assertResultMatchesTerminal, locateInGrid } from "./common.mjs"
@@ -626,12 +626,26 @@ test("phone: text that is cut off says so until it is scrolled to its end", asyn
   await page.locator("#moreText").waitFor({ state: "hidden" })
 })
 
-test("a tablet gets the full screen and a toolbar", async () => {
-  const page = await open("#sandbox", TABLET)
+test("an upright tablet gets boxes, and answers that a finger can hit, even in a low window", async () => {
+  const lowWindow = { ...touchScreen(820, 640), screen: TABLET.viewport }
+  for (const [name, device] of Object.entries({ tablet: TABLET, "tablet-low": lowWindow })) {
+    const page = await open("#preemption/6", device)
+    await screenshot(page, name)
+    const answer = page.locator("#text button").first()
+    assert((await answer.boundingBox()).height >= 44)
+    await tapInSight(answer)
+    await waitForText(page, "WRONG", "#text")
+    await page.goto(`${site.url}#sandbox`)
+    await waitForText(page, "Replica R0")
+  }
+})
+
+test("a tablet in landscape gets the full screen and a toolbar", async () => {
+  const page = await open("#sandbox", TABLET_LANDSCAPE)
   await tap(page, "step")
   await waitForText(page, "[Space] step")
   await waitForText(page, "step 1")
-  await screenshot(page, "tablet")
+  await screenshot(page, "tablet-landscape")
 })
 
 // Runs in the browser. Returns what a finger can't bring into sight, or undefined.
@@ -646,7 +660,7 @@ function findPartOutOfReach() {
   if (!contains(screen, bar.getBoundingClientRect())) return "the toolbar"
 }
 
-for (const [width, height] of [[390, 664], [360, 600], [750, 342]]) {
+for (const [width, height] of [[390, 664], [360, 600], [750, 342], [820, 1100]]) {
   const device = { ...touchScreen(width, height), reducedMotion: "reduce" }
 
   test(`${width}x${height}: the whole cluster is within reach on every question and task`, async () => {

@@ -11,6 +11,7 @@ export const PHONE = touchScreen(390, 664)
 export const TALL_PHONE = touchScreen(390, 844)
 export const PHONE_LANDSCAPE = touchScreen(844, 390)
 export const TABLET = touchScreen(820, 1100)
+export const TABLET_LANDSCAPE = touchScreen(1180, 740)
 
 export let browser, site
 const pageErrors = []
