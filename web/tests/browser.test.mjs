@@ -586,6 +586,14 @@ test("phone: every option stays in sight while it is changed", async () => {
   }
 })
 
+test("phone: the page opts out of zooming by a double tap, and of autocorrection", async () => {
+  const page = await open("#sandbox", PHONE)
+  for (const part of ["#canvas", "#text", "#messages", "#moreText", "#more"]) {
+    assert.equal(await page.locator(part).evaluate(element => getComputedStyle(element).touchAction), "manipulation", part)
+  }
+  assert.equal(await page.getAttribute("#input", "autocorrect"), "off")
+})
+
 test("phone: the prompt for a command shows its suggestion", async () => {
   const page = await open("#sandbox", PHONE)
   await press(page, "s")
