@@ -2,8 +2,7 @@
 # Builds target/web/paxoscope.html, a single file that holds the whole program.
 #
 # Usage: web/build.sh [--dev] [--site URL]
-#   --dev       Skip optimization and the license notices. The build is faster, and the page is
-#               larger and slower, and not for publishing.
+#   --dev       Skip optimization. A rebuild is faster, and the page is larger and slower.
 #   --site URL  Add link-preview tags for a page at URL, with its image at URL/preview.png.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -47,11 +46,6 @@ CARGO_ENCODED_RUSTFLAGS=$encoded_flags \
 target=${CARGO_TARGET_DIR:-target}
 module=$target/$triple/$profile_dir/paxoscope_web.wasm
 page=$target/web/paxoscope.html
-if [[ $profile == dev ]]; then
-    notices="This is a development build. To include the license notices, build it without --dev."
-else
-    notices=$(scripts/notices/print.sh web/Cargo.toml $triple)
-fi
 
 preview_tags() {
     [[ -n $site ]] || return 0
@@ -65,7 +59,7 @@ while IFS= read -r line; do
     '{{preview}}') preview_tags ;;
     '{{style}}') cat web/page.css ;;
     '{{module}}') gzip -9 <"$module" | base64 ;;
-    '{{notices}}') gzip -9 <<<"$notices" | base64 ;;
+    '{{notices}}') gzip -9 <web/notices.txt | base64 ;;
     '{{script}}') cat web/page.js ;;
     *) printf '%s\n' "$line" ;;
     esac

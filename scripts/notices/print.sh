@@ -28,4 +28,5 @@ trap 'rm "$notices"' EXIT
 cargo fetch --locked
 "$cargo_about" generate --frozen --fail --manifest-path "$manifest" --target "$triple" \
     --config scripts/notices/about.toml --output-file "$notices" scripts/notices/template.hbs
-cat "$notices"
+# Some licenses have Windows line endings, which Git would convert in web/notices.txt.
+tr -d '\r' <"$notices"
