@@ -733,7 +733,7 @@ test("phone: taps on the hint scroll, and not even one too many picks a choice",
   await waitForText(page, "Page 6, skipped", "#text")
 })
 
-for (const [name, device] of Object.entries({ phone: PHONE, "phone-landscape": touchScreen(750, 342) })) {
+for (const [name, device] of Object.entries({ phone: touchScreen(360, 600), "phone-landscape": touchScreen(750, 342) })) {
   test(`${name}: taps on the hint lead to the last message`, async () => {
     const page = await open("#sandbox", { ...device, reducedMotion: "reduce" })
     await press(page, ">", "p", "L", "0", "End")
