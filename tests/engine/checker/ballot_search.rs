@@ -434,7 +434,7 @@ fn states_that_random_runs_reach_are_never_ruled_out() {
         }
     }
     println!("{counts:?}");
-    assert!(counts.found > 2 * counts.inconclusive, "{counts:?}");
+    crate::assert_default_seeds_cover(counts.found > 2 * counts.inconclusive, counts);
 }
 
 /// An outage is a crash or a partition. `Verdict::No` must hold even if the outage ends, whereas

@@ -141,9 +141,11 @@ fn check_seeds(first: u64, count: u64) {
             NaiveOutcome::GaveUp { .. } => {}
         }
     }
-    assert!(
+    crate::assert_default_seeds_cover(
         trivial < count / 2 && found > 1 && exhausted > 1,
-        "of {count} cases, {trivial} were trivial, {found} found and {exhausted} exhausted"
+        format!(
+            "of {count} cases, {trivial} were trivial, {found} found and {exhausted} exhausted"
+        ),
     );
 }
 

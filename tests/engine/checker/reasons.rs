@@ -476,13 +476,15 @@ fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max
         }
     }
     println!("initial state: {initial:?}\nrandom runs: {later:?}");
-    assert!(100 * initial.built >= 95 * initial.yes);
+    // Of fewer than 20 cases, 95% would allow no miss at all.
+    let is_nearly_all = |part: u64, all: u64| all <= part + (all / 20).max(1);
+    assert!(is_nearly_all(initial.built, initial.yes), "{initial:?}");
     for outcomes in [initial, later] {
         crate::assert_default_seeds_cover(
             outcomes.yes > 0 && outcomes.no > outcomes.inconclusive,
             &outcomes,
         );
-        assert!(100 * outcomes.explained >= 95 * outcomes.no, "{outcomes:?}");
+        assert!(is_nearly_all(outcomes.explained, outcomes.no), "{outcomes:?}");
     }
 }
 
