@@ -834,3 +834,14 @@ fn phone_does_not_wrap_inside_the_counts_after_a_title() {
     let title = strip_tags(&tab.response.screen.text[0]).replace('\u{a0}', "~");
     assert!(title.contains("8~of~") && title.ends_with("2~deliveries~left"), "{title}");
 }
+
+#[test]
+fn phone_can_open_a_panel_during_a_task_or_a_question() {
+    for page in ["#dueling-leaders/2", "#dueling-leaders/7"] {
+        let mut phone = Browser::default().open(page).on_phone();
+        let menu = strip_tags(&phone.response.screen.menu.concat());
+        assert_eq!(menu.matches("panel").count(), 1, "{page}: {menu}");
+        phone.tap("panel");
+        phone.tap("close the panel");
+    }
+}
