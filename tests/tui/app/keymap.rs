@@ -181,3 +181,10 @@ fn maximized_panel_scrolls_up_while_no_message_is_in_flight() {
     tui.apply("elect L0; put k v; deliver all");
     assert_eq!(tui.press("tab m up").app.panel_state().scroll(), -1);
 }
+
+#[test]
+fn save_key_works_right_after_a_refused_restart() {
+    let mut tui = sandbox();
+    tui.press("space r").shows("No node is down.").press("S");
+    assert!(tui.app.overlay().is_some(), "{}", tui.text());
+}

@@ -44,7 +44,8 @@ impl TypoGuard {
     /// Returns `true` if `key` is to be ignored, and moves on to the guard for the key after it.
     pub(crate) const fn swallows(&mut self, key: Key) -> bool {
         let (is_ignored, next) = match (*self, key) {
-            (Self::AgainstTarget, Key::Char('A' | 'a' | 'L' | 'l' | 'R' | 'S')) => {
+            // `S` could begin a server's name, but it is also the key that saves.
+            (Self::AgainstTarget, Key::Char('A' | 'a' | 'L' | 'l' | 'R')) => {
                 (true, Self::AgainstDigitAndEnter)
             }
             (Self::AgainstTarget | Self::AgainstDigitAndEnter, Key::Char('0'..='9')) => {
