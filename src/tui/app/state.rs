@@ -103,7 +103,9 @@ impl App {
         let is_typing_text = self.overlay().and_then(Overlay::text_input).is_some();
         let key = if is_typing_text { key } else { key.to_half_width() };
         let was_blanked = std::mem::take(&mut self.is_screen_blanked);
-        let is_ignored = was_blanked || self.typo_guard.swallows(key);
+        let has_servers =
+            self.session().is_some_and(|session| session.run().world().cluster().is_colocated);
+        let is_ignored = was_blanked || self.typo_guard.swallows(key, has_servers);
         if is_ignored || self.overlay().is_none() && self.notice.scroll(key) {
             return Vec::new();
         }

@@ -94,7 +94,11 @@ fn press_offered_key(tui: &mut Tui, index: Index) {
     // A prompt may refuse what was typed into it, and on a blanked screen any key only unblanks it.
     let is_ordinary_screen = tui.app.overlay().is_none() && !tui.app.is_screen_blanked();
     // `c A 0` crashes A0 without waiting for Enter, so the app ignores an Enter that follows.
-    let is_ignorable = hint.key == Key::Enter;
+    // It also ignores the `S` of a refused `r S1`.
+    let may_name_server = hint.key == Key::Char('S')
+        && tui.app.did_last_operation_fail()
+        && tui.world().cluster().is_colocated;
+    let is_ignorable = hint.key == Key::Enter || may_name_server;
     _ = tui.app.handle_key(hint.key);
     // A hint such as `[1-9]` covers several keys, and some of them may be unused.
     let is_checked = is_ordinary_screen && !is_ignorable && hint.key_sent_on_click().is_some();

@@ -188,3 +188,10 @@ fn save_key_works_right_after_a_refused_restart() {
     tui.press("space r").shows("No node is down.").press("S");
     assert!(tui.app.overlay().is_some(), "{}", tui.text());
 }
+
+#[test]
+fn name_of_a_server_after_a_refused_restart_saves_nothing() {
+    let mut tui = Tui::sandbox(Cluster::new_colocated(3, 1));
+    tui.press("space r S 1 enter").shows("No node is down.");
+    assert!(tui.app.overlay().is_none() && tui.step_number() == 1, "{}", tui.text());
+}

@@ -149,7 +149,7 @@ fn preempting_an_isolated_scout_that_was_overtaken_says_so() {
 
 #[test]
 fn preemption_without_a_running_rival_is_refused_at_once_and_its_target_is_ignored() {
-    for target in ["", "enter", "1", "L 1", "L 1 enter", "S 1 enter"] {
+    for target in ["", "enter", "1", "L 1", "L 1 enter"] {
         let mut tui = sandbox_after("crash L0; elect L1");
         tui.does_not_show("[p]").press("p").press(target).shows("Restart L0 first.");
         assert!(tui.app.overlay().is_none() && tui.step_number() == 2, "{target}");

@@ -42,9 +42,12 @@ impl TypoGuard {
     }
 
     /// Returns `true` if `key` is to be ignored, and moves on to the guard for the key after it.
-    pub(crate) const fn swallows(&mut self, key: Key) -> bool {
+    pub(crate) const fn swallows(&mut self, key: Key, has_servers: bool) -> bool {
         let (is_ignored, next) = match (*self, key) {
-            // `S` could begin a server's name, but it is also the key that saves.
+            // `S` is the key that saves, unless it can begin the name of a server.
+            (Self::AgainstTarget, Key::Char('S')) if has_servers => {
+                (true, Self::AgainstDigitAndEnter)
+            }
             (Self::AgainstTarget, Key::Char('A' | 'a' | 'L' | 'l' | 'R')) => {
                 (true, Self::AgainstDigitAndEnter)
             }
