@@ -20,6 +20,7 @@
 //! - Its *vertices* (its ends, bends and junctions) keep a blank column from obstacles and from
 //!   other trees. So two trees can meet only in a plain crossing. [`LabelPlace::Port`] has the one
 //!   exception.
+//! - It doesn't run through the foot of another branch of its tree.
 //! - Two trees of one hub don't even cross.
 
 use itertools::{Itertools, chain, iproduct};
@@ -125,7 +126,10 @@ impl<'a> Router<'a> {
                 self.avoids_obstacles(route, tree, edge) && self.avoids_other_trees(route, tree)
             })?);
         }
-        Some(routes)
+        // A route to the side of a label in the last row would erase the arrowheads in its way.
+        let covers_foot = iproduct!(&routes, &routes)
+            .any(|(route, other)| route.foot != other.foot && route.cells().contains(&other.foot));
+        (!covers_foot).then_some(routes)
     }
 
     /// Returns the places to try for the port of `tree`, the best first.
@@ -401,6 +405,15 @@ mod tests {
     fn route_can_end_in_the_first_cell_of_its_label() {
         assert_eq!(route(&[(hub(0), &[edge(1, 4, LabelPlace::Foot)])]), [[(10, 26)]]);
         assert_eq!(route(&[(hub(1), &[edge(1, 0, LabelPlace::Port)])]), [[(26, 26)]]);
+    }
+
+    #[test]
+    fn route_from_the_side_never_runs_through_the_foot_of_another_branch() {
+        let with_side_label_in = |row| {
+            route(&[(hub(2), &[edge(0, row, LabelPlace::Side), edge(1, 3, LabelPlace::Branch)])])
+        };
+        assert_eq!(with_side_label_in(1), [[(50, 13), (50, 30)]]);
+        assert_eq!(with_side_label_in(4), [[]]);
     }
 
     #[test]
