@@ -1,4 +1,4 @@
-//! Formats counts, ages, lists and shortened text for the user to read.
+//! Formats counts, lists and shortened text for the user to read.
 
 use std::fmt;
 
@@ -20,22 +20,40 @@ pub fn format_count(number: impl fmt::Display, singular: &str, plural: &str) -> 
     format!("{text} {unit}")
 }
 
-/// Says how long ago something happened, in the largest unit that fits: `5 min ago`, `2 days ago`.
-pub fn format_age(seconds: u64) -> String {
-    const MINUTE: u64 = 60;
-    const HOUR: u64 = 60 * MINUTE;
-    const DAY: u64 = 24 * HOUR;
-    match seconds {
-        0..MINUTE => format!("{seconds} s ago"),
-        MINUTE..HOUR => format!("{} min ago", seconds / MINUTE),
-        HOUR..DAY => format!("{} h ago", seconds / HOUR),
-        DAY.. => format!("{} ago", format_count(seconds / DAY, "day", "days")),
-    }
-}
-
 /// Joins `items` with commas: `A0, A1, A2`.
 pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     items.into_iter().map(|item| item.to_string()).join(", ")
+}
+
+/// Joins `items` as in `A0, A1 and A2`. Returns an empty string if there are none.
+pub fn join_with_and<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    join_with("and", items)
+}
+
+/// Joins `items` as in `A0, A1 or A2`. Returns an empty string if there are none.
+pub fn join_with_or<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    join_with("or", items)
+}
+
+fn join_with<T: ToString>(conjunction: &str, items: impl IntoIterator<Item = T>) -> String {
+    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
+    match items.as_slice() {
+        [] => String::new(),
+        [only] => only.clone(),
+        [first @ .., last] => format!("{} {conjunction} {last}", first.join(", ")),
+    }
+}
+
+/// Returns the first of `candidates` that fits in `width` columns, or else the last.
+pub fn first_that_fits(width: usize, candidates: impl IntoIterator<Item = String>) -> String {
+    let mut text = String::new();
+    for candidate in candidates {
+        text = candidate;
+        if text.width() <= width {
+            break;
+        }
+    }
+    text
 }
 
 /// Shortens `text` to at most `width` columns, ending it with `…` if anything is left out. That `…`

@@ -2,9 +2,9 @@
 
 use textwrap::{Options, WordSplitter};
 
-use crate::engine::narration::join_with_and;
 use crate::engine::protocol::{Bug, MessageKind, ProtocolOption, ProtocolOptions, StableField};
 use crate::engine::sim::{Invariant, Predicate};
+use crate::engine::wording::join_with_and;
 
 const TEMPLATE: &str = include_str!("../../../assets/file-formats.txt");
 

@@ -13,12 +13,11 @@ use super::reach_question::{BallotNumbering, ReachQuestion, format_ballot};
 use super::reachability_check::{NextProposal, Outage, Verdict};
 use super::reason::{BallotRange, Reason};
 use super::summary::{BallotSummary, summarize_ballots};
-use crate::engine::narration::{join_with_and, join_with_or};
 use crate::engine::protocol::{
     AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, Phase, QuorumTally,
 };
 use crate::engine::sim::{Action, ActionKind, HighestPValues, History, Pattern, Predicate, State};
-use crate::engine::wording::format_count;
+use crate::engine::wording::{format_count, join_with_and, join_with_or};
 
 const NO_WIPED_DISK: &str = "This assumes that no disk is wiped.";
 const COPIES_HIGHEST_VOTE: &str =

@@ -1,14 +1,12 @@
 //! Describes an action that has not happened yet, without revealing its outcome.
 
-use super::phrases::{
-    NARRATION_WIDTH, first_that_fits, join_with_and, machines_with_is_or_are,
-    monitored_leader_names,
-};
+use super::phrases::{NARRATION_WIDTH, machines_with_is_or_are, monitored_leader_names};
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{OnPreempted, StableField};
 use crate::engine::sim::{
     Action, Detail, ElectionReason, Envelope, Machine, OptionChange, Partition, SetChange, World,
 };
+use crate::engine::wording::{first_that_fits, join_with_and};
 
 /// Returns a sentence that announces `action` as the next step:
 /// `A0 receives p2a(⟨0.1, 1, A⟩) from L1.`

@@ -15,7 +15,6 @@ use std::fmt;
 
 use itertools::{Itertools, iproduct};
 
-use super::phrases::join_with_and;
 use super::roles::leader::{highest_competing_vote, reported_votes};
 use super::{HideableConcept, ViewOptions};
 use crate::engine::protocol::{
@@ -26,7 +25,7 @@ use crate::engine::sim::{
     ActionClass, Detail, FieldValue, Notation, ProcessField, ProcessRef, State, Step, Violation,
     World, recent_process_fields,
 };
-use crate::engine::wording::{comma_separated, format_count};
+use crate::engine::wording::{comma_separated, format_count, join_with_and};
 
 /// The replies that a leader has received to one p1a or p2a.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use super::phrases::{MAX_LISTED, format_n_more, join_with_and};
+use super::phrases::{MAX_LISTED, format_n_more};
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{
     CommandId, CommanderBranch, Configuration, HandlerBranch, Leader, LeaderId, PValue, Phase,
     ProcessId, QuorumTally, Slot,
 };
 use crate::engine::sim::{AwaitedReply, Step, WaitCause, WaitForReply, World};
-use crate::engine::wording::format_count;
+use crate::engine::wording::{format_count, join_with_and};
 
 /// Says what a process is waiting for: `L0 needs 1 more vote for slot 2, but A1 and A2 are down.`
 pub(super) fn describe_wait(world: &World, wait: &WaitForReply) -> String {

@@ -2,8 +2,9 @@
 //! helpers that all roles use to write them.
 
 use super::ViewOptions;
-use super::phrases::{NARRATION_WIDTH, first_that_fits};
+use super::phrases::NARRATION_WIDTH;
 use crate::engine::protocol::{CommandId, ProcessId, Slot};
+use crate::engine::wording::first_that_fits;
 
 /// Maximum width of a step's summary, in columns.
 pub const SUMMARY_WIDTH: usize = 32;

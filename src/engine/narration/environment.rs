@@ -8,14 +8,14 @@ use super::HideableConcept;
 use super::ViewOptions;
 use super::actions::{action_label, restored_links};
 use super::description::{StepDescription, first_fitting_narration, first_fitting_summary};
-use super::phrases::{join_with_and, machines_with_is_or_are};
+use super::phrases::machines_with_is_or_are;
 use crate::engine::protocol::{
     AcceptorId, LeaderId, MessageKind, OnPreempted, ProcessId, ProtocolOptions, Slot, StableField,
 };
 use crate::engine::sim::{
     Action, Envelope, Machine, OptionChange, Partition, SetChange, Step, World,
 };
-use crate::engine::wording::format_count;
+use crate::engine::wording::{format_count, join_with_and};
 
 /// Describes a step whose narration only names its action, as in `A0 crashes.`
 pub(super) fn describe_action_only(

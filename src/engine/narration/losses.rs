@@ -6,9 +6,8 @@
 use itertools::Itertools;
 
 use super::description::first_fitting_narration;
-use super::phrases::join_with_and;
 use crate::engine::sim::{ActionClass, Envelope, Machine, Step};
-use crate::engine::wording::format_count;
+use crate::engine::wording::{format_count, join_with_and};
 
 /// Returns a note on lost messages if the last step is a restart, a heal, or the first step of the
 /// run to lose a message.

@@ -53,7 +53,7 @@ pub use environment::summarize_option_change;
 #[doc(hidden)]
 pub use losses::loss_note;
 #[doc(hidden)]
-pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and, join_with_or};
+pub use phrases::NARRATION_WIDTH;
 #[doc(hidden)]
 pub use progress::{progress_wordings, repair_advice, timed_stall_reason, untimed_stall_reason};
 #[doc(hidden)]

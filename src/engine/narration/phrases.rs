@@ -2,49 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use unicode_width::UnicodeWidthStr;
-
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{Ballot, CommandId, LeaderId, Message, PValue, ProcessId, Slot};
 use crate::engine::sim::{BallotNum, Detail, Machine, World};
-use crate::engine::wording::format_count;
+use crate::engine::wording::{format_count, join_with_and};
 
 /// Width that the narration of a step aims to fit, in columns.
 pub const NARRATION_WIDTH: usize = 72;
 
 /// Lists longer than this are counted instead of spelled out.
 pub(super) const MAX_LISTED: usize = 3;
-
-/// Joins `items` as in `A0, A1 and A2`. Returns an empty string if there are none.
-pub fn join_with_and<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
-    join_with("and", items)
-}
-
-/// Joins `items` as in `A0, A1 or A2`. Returns an empty string if there are none.
-pub fn join_with_or<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
-    join_with("or", items)
-}
-
-fn join_with<T: ToString>(conjunction: &str, items: impl IntoIterator<Item = T>) -> String {
-    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
-    match items.as_slice() {
-        [] => String::new(),
-        [only] => only.clone(),
-        [first @ .., last] => format!("{} {conjunction} {last}", first.join(", ")),
-    }
-}
-
-/// Returns the first of `candidates` that fits in `width` columns, or else the last.
-pub fn first_that_fits(width: usize, candidates: impl IntoIterator<Item = String>) -> String {
-    let mut text = String::new();
-    for candidate in candidates {
-        text = candidate;
-        if text.width() <= width {
-            break;
-        }
-    }
-    text
-}
 
 /// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as in the lecture.
 pub(super) fn format_ballot_num(ballot: Option<Ballot>) -> String {

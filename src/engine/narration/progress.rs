@@ -6,13 +6,12 @@ use std::time::Duration;
 use itertools::Itertools;
 
 use super::cluster_notes::{describe_unreachable, describe_wait};
-use super::phrases::{join_with_and, join_with_or};
 use crate::engine::protocol::{LeaderId, Phase, ProcessId, QuorumTally};
 use crate::engine::sim::{
     Action, Clock, NewCommandBlocker, OptionChange, Progress, Repair, SetChange, State,
     WaitForReply, World,
 };
-use crate::engine::wording::format_count;
+use crate::engine::wording::{format_count, join_with_and, join_with_or};
 
 /// Returns a long and a short wording of `progress`: `stuck: 1 of 3 acceptors is up`, and `stuck`.
 pub fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {

@@ -1,12 +1,12 @@
 //! Invariant violations in words: a short verdict for the top of the screen, and a full sentence.
 
-use super::phrases::{format_ballot_num, join_with_and};
+use super::phrases::format_ballot_num;
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{CommandId, Phase, ReplicaId, Slot};
 use crate::engine::sim::{
     CommandConflict, ConflictKind, Detail, Invariant, State, Violation, World,
 };
-use crate::engine::wording::comma_separated;
+use crate::engine::wording::{comma_separated, join_with_and};
 
 /// The verdict on a run's invariants.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -6,8 +6,7 @@ use std::fmt;
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
-use crate::engine::narration::join_with_or;
-use crate::engine::wording::truncate;
+use crate::engine::wording::{join_with_or, truncate};
 
 /// The width at which a [`FileError`]'s message is truncated, since it may quote arbitrary input.
 const MAX_MESSAGE_WIDTH: usize = 500;

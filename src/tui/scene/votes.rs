@@ -4,9 +4,10 @@ use itertools::chain;
 
 use super::history::RunHistory;
 use super::input::{SceneInput, ScreenKind};
-use crate::engine::narration::{HideableConcept, VoteGrid, join_with_and};
+use crate::engine::narration::{HideableConcept, VoteGrid};
 use crate::engine::protocol::{MessageKind, ProcessId, Slot};
 use crate::engine::sim::{Action, Envelope, ProcessField};
+use crate::engine::wording::join_with_and;
 
 /// Returns the vote grid, or `None` if nobody has voted yet or the screen hides the votes.
 ///

@@ -19,11 +19,10 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::theme;
 use super::theme::{BOLD, CommandColors, DIM, PLAIN};
-use crate::engine::narration::first_that_fits;
 use crate::engine::protocol::{Ballot, LeaderId, ProcessId};
 use crate::engine::sim::{Envelope, Notation};
 use crate::engine::syntax::{SpanStyle, StyledSpan, parse_markdown};
-use crate::engine::wording::truncate;
+use crate::engine::wording::{first_that_fits, truncate};
 
 /// The marker of a list item.
 const BULLET: &str = "• ";

@@ -5,11 +5,11 @@
 //! replicas, clients and colocated roles. So `o down left enter` shrinks the phase 1 quorum.
 
 use itertools::Itertools;
-use paxoscope::engine::narration::{ViewOptions, join_with_and};
+use paxoscope::engine::narration::ViewOptions;
 use paxoscope::engine::protocol::{Cluster, Phase, ProcessId, Slot};
 use paxoscope::engine::sim::Action;
 use paxoscope::engine::timeline::RunTree;
-use paxoscope::engine::wording::format_count;
+use paxoscope::engine::wording::{format_count, join_with_and};
 use paxoscope::lesson::lesson_frames;
 
 use crate::common::screen::{Tui, lesson};

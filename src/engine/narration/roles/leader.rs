@@ -16,7 +16,7 @@ use crate::engine::narration::description::{
 };
 use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::narration::phrases::{
-    MAX_LISTED, join_with_and, monitored_leader_names, spell_count_with_noun,
+    MAX_LISTED, monitored_leader_names, spell_count_with_noun,
 };
 use crate::engine::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch,
@@ -24,7 +24,7 @@ use crate::engine::protocol::{
     ProtocolContext, QuorumTally, ScoutBranch, Slot,
 };
 use crate::engine::sim::{Action, ProcessRef, Step};
-use crate::engine::wording::comma_separated;
+use crate::engine::wording::{comma_separated, join_with_and};
 
 pub(crate) fn describe_leader_step(
     view: &ViewOptions,

@@ -5,10 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::engine::narration::{
-    ViewOptions, describe_upcoming_action, join_with_and, preview_action_narration,
-};
+use crate::engine::narration::{ViewOptions, describe_upcoming_action, preview_action_narration};
 use crate::engine::sim::{Action, Envelope, Machine, State};
+use crate::engine::wording::join_with_and;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::targeted_commands::is_client;
 use crate::tui::app::input::{

@@ -20,10 +20,10 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::grids::{LOG_LABEL_WIDTH, chosen_cell_span, log_cell_span, log_row};
-use crate::engine::narration::{HideableConcept, LogCell, LogGrid, join_with_and};
+use crate::engine::narration::{HideableConcept, LogCell, LogGrid};
 use crate::engine::protocol::{AcceptorId, Configuration, Replica, Slot};
 use crate::engine::syntax::SlotStripSpec;
-use crate::engine::wording::comma_separated;
+use crate::engine::wording::{comma_separated, join_with_and};
 use crate::tui::scene::RunHistory;
 use crate::tui::widgets::text::{first_fitting_text, highlight_notation, pad_to_width, wrap_line};
 use crate::tui::widgets::theme::{self, BOLD, DIM, FAULT, PLAIN};

@@ -10,8 +10,9 @@
 
 use itertools::{Itertools, chain, izip};
 
-use crate::engine::narration::{PValueVoteRow, ProofMarks, VisibleField, VoteGrid, join_with_and};
+use crate::engine::narration::{PValueVoteRow, ProofMarks, VisibleField, VoteGrid};
 use crate::engine::sim::{Detail, Envelope, Machine, Notation, ProcessField};
+use crate::engine::wording::join_with_and;
 use crate::tui::scene::picture::{
     ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, NodeView,
 };

@@ -8,10 +8,10 @@ use ratatui::layout::Size;
 use ratatui::text::Line;
 
 use super::home;
-use crate::engine::narration::join_with_and;
 use crate::engine::narration::pseudocode::{LineStatus, OwnerCode};
 use crate::engine::sim::{Action, Detail, Invariant};
 use crate::engine::syntax::{PagePanel, strip_markdown};
+use crate::engine::wording::join_with_and;
 use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, PanelTab, TextInput, TextPanel};
 use crate::tui::scene::{MainContent, RunHistory, Scene};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};

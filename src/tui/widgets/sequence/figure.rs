@@ -27,10 +27,9 @@ use super::in_panel::{
 use super::lifelines::{
     DiagramEntry, Lifelines, SendingTimes, arrow_style, delivered_or_dropped_message,
 };
-use crate::engine::narration::join_with_and;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step};
-use crate::engine::wording::truncate;
+use crate::engine::wording::{join_with_and, truncate};
 use crate::tui::scene::RunHistory;
 use crate::tui::widgets::text::{draw_lines, highlight_notation};
 use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, PLAIN};

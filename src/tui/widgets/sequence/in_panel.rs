@@ -18,11 +18,11 @@ use super::lifelines::{
     DiagramEntry, Lifelines, MIN_LIFELINE_SPACING, delivered_or_dropped_message,
     delivers_late_reply, shown_losses,
 };
-use crate::engine::narration::{HideableConcept, join_with_and, summarize_step};
+use crate::engine::narration::{HideableConcept, summarize_step};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Detail, Envelope, Step};
 use crate::engine::timeline::RunTree;
-use crate::engine::wording::truncate;
+use crate::engine::wording::{join_with_and, truncate};
 use crate::tui::scene::RunHistory;
 use crate::tui::widgets::text::{display_width, first_fitting_text, highlight_notation};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use crate::engine::narration::join_with_and;
 use crate::engine::sim::{Action, Machine};
 use crate::engine::syntax::{
     Lesson, LessonText, LessonTrack, PageKind, escape_markdown, example_reach_query,
     resembles_reach_query,
 };
+use crate::engine::wording::join_with_and;
 use crate::lesson::built_in_lessons;
 use crate::tui::app::help::{GLOSSARY, HelpPage, LEGEND};
 use crate::tui::app::input::{AppCommand, Menu};

@@ -11,7 +11,7 @@ use crate::engine::protocol::{Bug, ProtocolOptions};
 use crate::engine::sim::{Action, OptionChange, SetChange};
 use crate::engine::syntax::{Lesson, escape_markdown};
 use crate::engine::timeline::RunTree;
-use crate::engine::wording::format_age;
+use crate::engine::wording::format_count;
 use crate::lesson::pseudocode_with_lesson_links;
 use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint};
 use crate::tui::app::library::{ContentLibrary, SavedRun};
@@ -79,6 +79,19 @@ pub(crate) fn saved_run_entry(run: &SavedRun, unix_time: u64) -> PickerEntry {
     let age = |saved_at| format_age(unix_time.saturating_sub(saved_at));
     PickerEntry::new(run.label(), AppCommand::OpenSavedRun(run.file_stem.clone()))
         .with_status(run.saved_at.map(age).unwrap_or_default())
+}
+
+/// Says how long ago something happened, in the largest unit that fits: `5 min ago`, `2 days ago`.
+fn format_age(seconds: u64) -> String {
+    const MINUTE: u64 = 60;
+    const HOUR: u64 = 60 * MINUTE;
+    const DAY: u64 = 24 * HOUR;
+    match seconds {
+        0..MINUTE => format!("{seconds} s ago"),
+        MINUTE..HOUR => format!("{} min ago", seconds / MINUTE),
+        HOUR..DAY => format!("{} h ago", seconds / HOUR),
+        DAY.. => format!("{} ago", format_count(seconds / DAY, "day", "days")),
+    }
 }
 
 /// Returns Markdown that says where `run` was left, and lists its captions.

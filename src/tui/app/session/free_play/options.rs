@@ -6,12 +6,13 @@ use itertools::{Itertools, chain};
 use super::origin::Origin;
 use super::visibility::Visibility;
 use super::{FreePlay, experiment};
-use crate::engine::narration::{ViewOptions, join_with_and};
+use crate::engine::narration::ViewOptions;
 use crate::engine::protocol::ProtocolOptions;
 use crate::engine::sim::{
     Action, BackOff, Clock, OptionChange, Setup, TimingSettings, next_client_request,
 };
 use crate::engine::timeline::{Plan, RunTree};
+use crate::engine::wording::join_with_and;
 use crate::lesson::LessonFrame;
 use crate::tui::app::input::targeted_commands::is_duel_on;
 use crate::tui::app::input::{InputError, OptionsMenuValues};

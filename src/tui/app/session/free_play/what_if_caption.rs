@@ -3,11 +3,11 @@
 //! > With 5 acceptors, a quorum is 3, so the cluster tolerates 2 crashes. L0 has 2 promises, but
 //! > now needs 3.
 
-use crate::engine::narration::{HideableConcept, ViewOptions, join_with_and};
+use crate::engine::narration::{HideableConcept, ViewOptions};
 use crate::engine::protocol::{CommandId, Configuration, Phase, QuorumTally};
 use crate::engine::sim::World;
 use crate::engine::timeline::{MissingQuorum, Replay, RunTree, run_until_idle};
-use crate::engine::wording::format_count;
+use crate::engine::wording::{format_count, join_with_and};
 
 pub(super) fn describe_difference(
     view: &ViewOptions,
