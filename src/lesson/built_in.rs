@@ -3,9 +3,9 @@
 
 use std::sync::{Arc, OnceLock};
 
+use super::format::{CodeLineName, Lesson, Page};
 use crate::engine::narration::pseudocode::{CodeLine, LISTINGS, Listing};
 use crate::engine::protocol::ProtocolOptions;
-use crate::engine::syntax::{CodeLineName, Lesson, Page};
 
 /// The source of a built-in lesson.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

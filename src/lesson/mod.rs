@@ -3,7 +3,7 @@
 //! A lesson is a list of pages. A page shows text and a simulated cluster, and may ask a
 //! multiple-choice question or set a [`Task`].
 //!
-//! [`lesson_frames`] runs a parsed [`Lesson`](crate::engine::syntax::Lesson) on the simulator and
+//! [`lesson_frames`] runs a parsed [`Lesson`](format::Lesson) on the simulator and
 //! returns one [`LessonFrame`] per key press. Every state that a lesson shows thus comes from a
 //! real run. [`validate_lesson`] also checks the lesson's assertions and tasks.
 //!
@@ -12,6 +12,7 @@
 mod assertions;
 mod built_in;
 mod compile;
+pub mod format;
 mod frames;
 mod progress;
 mod recording;

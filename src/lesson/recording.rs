@@ -7,11 +7,10 @@ use std::collections::BTreeSet;
 
 use itertools::chain;
 
+use super::format::{escape_markdown, strip_markdown};
 use crate::engine::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
 use crate::engine::sim::{Action, Step};
-use crate::engine::syntax::{
-    escape_markdown, format_cluster_and_options, format_steps, strip_markdown,
-};
+use crate::engine::syntax::{format_cluster_and_options, format_steps};
 use crate::engine::timeline::{NodeId, RunTree};
 use crate::engine::wording::truncate;
 

@@ -7,12 +7,12 @@
 use std::collections::BTreeSet;
 
 use super::compile::CompiledPage;
+use super::format::{LessonText, TaskSpec};
 use super::task_rules::{ActionNotAllowed, new_goal_search};
 use crate::engine::checker::{BreadthFirstSearch, Budget, SearchOutcome};
 use crate::engine::narration::{ViewOptions, describe_upcoming_action};
 use crate::engine::protocol::MessageKind;
 use crate::engine::sim::{Action, ActionKind, ClientRequest, Step};
-use crate::engine::syntax::{LessonText, TaskSpec};
 use crate::engine::timeline::{NodeId, RunTree};
 
 /// Keeps the search for a suggestion short, because the student waits for it.

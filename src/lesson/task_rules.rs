@@ -3,9 +3,10 @@
 //!
 //! Each `path` here is the task's place in the lesson's file, such as `pages[3].kind`, for errors.
 
+use super::format::TaskSpec;
 use crate::engine::checker::{BreadthFirstSearch, Budget, Goal, Query};
 use crate::engine::sim::{Action, ActionKind, Machine, Predicate, State, World};
-use crate::engine::syntax::{FieldError, FieldPath, TaskSpec, format_predicate, parse_actions};
+use crate::engine::syntax::{FieldError, FieldPath, format_predicate, parse_actions};
 use crate::engine::timeline::RunTree;
 use crate::engine::wording::join_with_and;
 

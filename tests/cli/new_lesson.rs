@@ -13,8 +13,8 @@ use std::sync::Arc;
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::engine::sim::Setup;
 use paxoscope::engine::sim::rng::Rng;
-use paxoscope::engine::syntax::Lesson;
 use paxoscope::engine::timeline::{RunTree, scenario_from_run};
+use paxoscope::lesson::format::Lesson;
 use paxoscope::lesson::lesson_frames;
 use tempfile::tempdir;
 

@@ -2,7 +2,7 @@
 //! bug that breaks the rule must make one of the entry's assertions fail.
 
 use paxoscope::engine::protocol::Bug;
-use paxoscope::engine::syntax::{Lesson, Page, PageKind, PageStart};
+use paxoscope::lesson::format::{Lesson, Page, PageKind, PageStart};
 use paxoscope::lesson::validate_lesson;
 
 use crate::common::screen::lesson;

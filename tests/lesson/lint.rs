@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paxoscope::engine::narration::pseudocode::LISTINGS;
 use paxoscope::engine::protocol::{Ballot, ProcessId, ProtocolOptions};
-use paxoscope::engine::syntax::{Lesson, LessonTrack, strip_markdown};
+use paxoscope::lesson::format::{Lesson, LessonTrack, strip_markdown};
 use paxoscope::lesson::{
     FrameKind, LessonFrame, LinkedCodeLine, QuizChoice, built_in_lessons, built_in_sources,
     lesson_frames, pseudocode_with_lesson_links,

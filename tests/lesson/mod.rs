@@ -10,7 +10,7 @@ mod task_search;
 mod teaching_guide;
 mod validate;
 
-use paxoscope::engine::syntax::{LessonText, Page, PageKind};
+use paxoscope::lesson::format::{LessonText, Page, PageKind};
 
 const LESSON_TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
 

@@ -2,8 +2,8 @@
 //! or an option must change how the page's run ends.
 
 use paxoscope::engine::protocol::Slot;
-use paxoscope::engine::syntax::Lesson;
 use paxoscope::engine::timeline::RunTree;
+use paxoscope::lesson::format::Lesson;
 use paxoscope::lesson::{lesson_frames, validate_lesson};
 
 use crate::common::screen::lesson;

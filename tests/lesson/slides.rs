@@ -1,6 +1,6 @@
 //! The slides follow the correct protocol, and the message counts on the last slide are accurate.
 
-use paxoscope::engine::syntax::strip_markdown;
+use paxoscope::lesson::format::strip_markdown;
 use paxoscope::lesson::{LessonFrame, built_in_lessons, lesson_frames};
 
 const COSTS_SLIDE: usize = 39;

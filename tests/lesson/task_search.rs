@@ -5,8 +5,9 @@
 use std::sync::Arc;
 
 use paxoscope::engine::checker::SearchOutcome;
-use paxoscope::engine::syntax::{Lesson, format_action, parse_action};
+use paxoscope::engine::syntax::{format_action, parse_action};
 use paxoscope::engine::timeline::RunTree;
+use paxoscope::lesson::format::Lesson;
 use paxoscope::lesson::{FrameKind, Task, lesson_frames};
 
 use super::lesson_source;

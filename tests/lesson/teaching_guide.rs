@@ -2,8 +2,8 @@
 //! is a group of lessons such as a part of the main course.
 
 use itertools::Itertools;
-use paxoscope::engine::syntax::{Lesson, LessonTrack};
 use paxoscope::lesson::built_in_lessons;
+use paxoscope::lesson::format::{Lesson, LessonTrack};
 
 /// Returns a lesson's table row: title, minutes, summary and new terms.
 fn table_row(lesson: &Lesson) -> String {

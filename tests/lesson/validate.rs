@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::engine::syntax::{FileError, Lesson, LessonText, TextPosition};
+use paxoscope::engine::syntax::{FileError, TextPosition};
+use paxoscope::lesson::format::{Lesson, LessonText};
 use paxoscope::lesson::parse_and_validate;
 
 use super::{IMPOSSIBLE_TASK, LESSON_TEMPLATE, lesson_source, main_actions_of};

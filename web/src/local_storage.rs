@@ -6,7 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paxoscope::engine::syntax::{Lesson, Scenario};
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::lesson::format::Lesson;
 use paxoscope::tui::app::{ContentLibrary, SaveData, SaveFileKey};
 
 const RUN_PREFIX: &str = "run/";

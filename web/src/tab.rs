@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::error::Error;
 use std::time::Duration;
 
-use paxoscope::engine::syntax::{Lesson, is_lesson_source};
 use paxoscope::lesson::built_in_lessons;
+use paxoscope::lesson::format::{Lesson, is_lesson_source};
 use paxoscope::tui::app::{
     App, ClickTarget, ContentLibrary, Effect, InputDevice, LaunchSettings, SaveData, SaveFileKey,
     Session,

@@ -19,7 +19,8 @@ use crate::cli::flags::{ClusterArgs, DisplayFlags};
 use crate::cli::storage::Storage;
 use crate::cli::terminal;
 use crate::cli::{file_io, load, plain, storage};
-use crate::engine::syntax::{Lesson, Scenario, is_lesson_source};
+use crate::engine::syntax::Scenario;
+use crate::lesson::format::{Lesson, is_lesson_source};
 use crate::tui::app::{App, ContentLibrary, Effect, Session};
 
 /// Runs the app until the user quits. Without a `session`, it starts on the home screen.

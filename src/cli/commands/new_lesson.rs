@@ -8,7 +8,8 @@ use itertools::Itertools;
 use super::check::{LESSON_TEMPLATE, check_lesson_fits_screen};
 use crate::cli::file_io::{CliError, print_to_stderr, write_new_file};
 use crate::cli::{file_io, load, storage};
-use crate::engine::syntax::{FieldPath, Lesson};
+use crate::engine::syntax::FieldPath;
+use crate::lesson::format::Lesson;
 use crate::lesson::{Recording, parse_and_validate};
 use crate::tui::app::{DEFAULT_RUN_TITLE, Session};
 

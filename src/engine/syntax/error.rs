@@ -162,7 +162,7 @@ pub fn suggestion_suffix<'a>(typed: &str, names: impl IntoIterator<Item = &'a st
 }
 
 /// Returns a message such as "unknown field `expct`; did you mean `expect`?"
-pub(super) fn unknown_name_message<'a>(
+pub(crate) fn unknown_name_message<'a>(
     kind: &str,
     typed: &str,
     names: impl IntoIterator<Item = &'a str>,

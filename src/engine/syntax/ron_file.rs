@@ -87,7 +87,7 @@ fn describe_text_at(text: &str, position: TextPosition) -> String {
 }
 
 /// Returns the name of the top-level struct in `text`, such as `Lesson`, if it has one.
-pub(super) fn root_struct_name(text: &str) -> Option<&str> {
+pub(crate) fn root_struct_name(text: &str) -> Option<&str> {
     // A new deserializer has already skipped the leading comments.
     let value = ron::Deserializer::from_str(strip_bom(text)).ok()?.remainder();
     let name = value.split(|char: char| !char.is_alphanumeric()).next()?;
@@ -132,10 +132,10 @@ impl<'de> Deserialize<'de> for FormatVersion {
 
 /// The path from the root of a RON document to one of its values, such as `pages[3].title`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct FieldPath(pub(super) Vec<PathSegment>);
+pub struct FieldPath(pub(crate) Vec<PathSegment>);
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum PathSegment {
+pub(crate) enum PathSegment {
     Field(&'static str),
     Index(usize),
 }

@@ -276,7 +276,7 @@ fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
 /// `cluster`.
 ///
 /// The options are blamed for an error only if the setup is valid with the default options.
-pub(super) fn check_cluster_setup(setup: &Setup) -> Result<(), FieldError> {
+pub(crate) fn check_cluster_setup(setup: &Setup) -> Result<(), FieldError> {
     if let Some(name) = setup.names.iter().duplicates().next() {
         let message = format!("`{name}` is listed twice, but each command needs a name of its own");
         return Err(FieldPath::ROOT.join_field("names").error(message));

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use crate::engine::protocol::Cluster;
-use crate::engine::syntax::{FileError, Lesson, LessonTrack, Scenario};
+use crate::engine::syntax::{FileError, Scenario};
 use crate::engine::wording::{format_count, join_with_and};
+use crate::lesson::format::{Lesson, LessonTrack};
 use crate::lesson::{LessonProgress, built_in_lessons};
 
 /// The id of the built-in slides.

@@ -34,7 +34,8 @@ use super::workspace::Workspace;
 use super::workspace::save_status::SaveStatus;
 use crate::engine::narration::VoteGrid;
 use crate::engine::sim::Action;
-use crate::engine::syntax::{FileError, Lesson, is_lesson_source};
+use crate::engine::syntax::FileError;
+use crate::lesson::format::{Lesson, is_lesson_source};
 use crate::tui::scene::{Scene, SceneInput, StatusLine, StatusLineTopic};
 
 /// Settings that the front end provides at launch.

@@ -51,7 +51,7 @@ pub use votes::vote_grid;
 use crate::engine::narration::pseudocode::OwnerCode;
 use crate::engine::narration::{SafetyStatus, VoteGrid};
 use crate::engine::sim::{Action, Progress};
-use crate::engine::syntax::SlotStripSpec;
+use crate::lesson::format::SlotStripSpec;
 use crate::lesson::{LessonFrame, TimedPart};
 
 /// Everything that one screen shows of a run.

@@ -9,8 +9,8 @@ use super::history::{RunHistory, displayed_messages, is_displayed};
 use super::input::{SceneInput, ScreenKind};
 use super::picture::MessageState;
 use crate::engine::sim::{Action, Envelope, Step};
-use crate::engine::syntax::PagePanel;
 use crate::lesson::LessonFrame;
+use crate::lesson::format::PagePanel;
 
 /// Returns what takes the middle of the screen.
 pub fn main_content<'a>(input: &SceneInput<'a>) -> MainContent<'a> {

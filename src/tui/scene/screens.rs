@@ -18,8 +18,8 @@ use crate::engine::narration::pseudocode::OwnerCode;
 use crate::engine::narration::{HideableConcept, SafetyStatus, ViewOptions};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, Detail, Notation, ProcessField, Progress, Step};
-use crate::engine::syntax::{LessonTrack, PageKind, PagePanel};
 use crate::lesson::LessonFrame;
+use crate::lesson::format::{LessonTrack, PageKind, PagePanel};
 
 impl<'a> Scene<'a> {
     /// Returns the scene that shows `input`.

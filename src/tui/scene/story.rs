@@ -13,8 +13,8 @@ use super::queries::{just_sent_messages, last_step_if_reported, shown_delivery};
 use crate::engine::narration::Milestone;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, Envelope, Step};
-use crate::engine::syntax::PagePanel;
 use crate::lesson::LessonFrame;
+use crate::lesson::format::PagePanel;
 
 /// What a picture points out besides the state of the cluster. The default points out nothing.
 #[derive(Clone, Default)]

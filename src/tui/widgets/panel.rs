@@ -40,8 +40,8 @@ use crate::engine::sim::{
     Clock, Detail, Invariant, Measurement, Measurements, MessageCost, PlotQuantity,
     recent_process_fields,
 };
-use crate::engine::syntax::PagePanel;
 use crate::engine::wording::truncate;
+use crate::lesson::format::PagePanel;
 use crate::lesson::{LessonFrame, pseudocode_with_lesson_links};
 use crate::tui::app::{ClickTarget, InputDevice, PanelSize, PanelState, PanelTab};
 use crate::tui::scene::{RunHistory, Scene, Spoiler};

@@ -21,8 +21,8 @@ use super::theme;
 use super::theme::{BOLD, CommandColors, DIM, PLAIN};
 use crate::engine::protocol::{Ballot, LeaderId, ProcessId};
 use crate::engine::sim::{Envelope, Notation};
-use crate::engine::syntax::{SpanStyle, StyledSpan, parse_markdown};
 use crate::engine::wording::{first_that_fits, truncate};
+use crate::lesson::format::{SpanStyle, StyledSpan, parse_markdown};
 
 /// The marker of a list item.
 const BULLET: &str = "• ";

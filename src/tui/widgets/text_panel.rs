@@ -23,7 +23,7 @@ use super::text::{display_width, draw_lines, markdown_rows, wrap_line};
 use super::theme::{BOLD, DIM, FAULT, SELECTED, SUCCESS_FILL, VIOLATION};
 use super::{ClickAreas, STANDARD_SCREEN_SIZE};
 use crate::engine::narration::VoteGrid;
-use crate::engine::syntax::strip_markdown;
+use crate::lesson::format::strip_markdown;
 use crate::tui::app::{ChoiceRow, ClickTarget, Grade, Key, TextPanel};
 
 /// The separator plus four lines. Most pages fit, so the cluster doesn't move from page to page.

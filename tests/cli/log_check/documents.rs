@@ -1,7 +1,7 @@
 //! Checks that `check-log` agrees with the handout on its format and with the lessons.
 
 use paxoscope::cli::log_check::{LogRule, check_log, export_log};
-use paxoscope::engine::syntax::LessonTrack;
+use paxoscope::lesson::format::LessonTrack;
 use paxoscope::lesson::{FrameKind, built_in_lessons, lesson_frames};
 use strum::VariantArray;
 

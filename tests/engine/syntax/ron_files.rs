@@ -1,6 +1,7 @@
 //! The RON loader: source positions and diagnostics.
 
-use paxoscope::engine::syntax::{FieldPath, Lesson, Scenario, TextPosition};
+use paxoscope::engine::syntax::{FieldPath, Scenario, TextPosition};
+use paxoscope::lesson::format::Lesson;
 
 #[test]
 fn path_is_located_at_its_value_or_the_closest_enclosing_one() {

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use paxoscope::engine::sim::{Action, plan_preemption};
-use paxoscope::engine::syntax::{Lesson, format_action};
+use paxoscope::engine::syntax::format_action;
 use paxoscope::lesson::FrameKind;
+use paxoscope::lesson::format::Lesson;
 use paxoscope::tui::app::{App, Key, Session};
 
 use crate::common::screen::Tui;

@@ -12,8 +12,9 @@ use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
     Action, ActionKind, Detail, Envelope, HighestPValues, Notation, World,
 };
-use paxoscope::engine::syntax::{Lesson, Scenario, format_action, parse_action, parse_reach};
+use paxoscope::engine::syntax::{Scenario, format_action, parse_action, parse_reach};
 use paxoscope::engine::timeline::{Replay, RunTree, run_from_scenario};
+use paxoscope::lesson::format::Lesson;
 use proptest::prelude::*;
 
 use crate::common::random_run::Schedule;

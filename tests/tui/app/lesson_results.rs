@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use itertools::iproduct;
 use paxoscope::engine::sim::rng::Rng;
-use paxoscope::engine::syntax::{Lesson, LessonTrack, strip_markdown};
+use paxoscope::lesson::format::{Lesson, LessonTrack, strip_markdown};
 use paxoscope::lesson::{FrameKind, Help, LessonFrame, built_in_lessons};
 use paxoscope::tui::app::{App, Key, KeyHint, Session};
 

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::engine::syntax::Lesson;
+use paxoscope::lesson::format::Lesson;
 use paxoscope::lesson::{
     FrameKind, LessonProgress, OutdatedAttempt, built_in_lessons, pseudocode_with_lesson_links,
 };

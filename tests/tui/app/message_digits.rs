@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use paxoscope::engine::sim::{Action, Envelope};
-use paxoscope::engine::syntax::{Lesson, PageKind};
 use paxoscope::engine::timeline::{Bundle, RunTree, run_from_scenario, scenario_from_run};
 use paxoscope::lesson::built_in_lessons;
+use paxoscope::lesson::format::{Lesson, PageKind};
 use paxoscope::tui::app::Key;
 
 use crate::common::screen::Tui;

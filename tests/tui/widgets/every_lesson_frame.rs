@@ -9,8 +9,8 @@ use itertools::Itertools;
 use paxoscope::engine::narration::ProcessGroup;
 use paxoscope::engine::protocol::ProcessId;
 use paxoscope::engine::sim::{Action, Detail, FieldValue, ProcessField, process_fields};
-use paxoscope::engine::syntax::{Lesson, strip_markdown};
 use paxoscope::lesson::built_in_lessons;
+use paxoscope::lesson::format::{Lesson, strip_markdown};
 use paxoscope::tui::scene::{MainContent, Scene};
 use ratatui::layout::Rect;
 

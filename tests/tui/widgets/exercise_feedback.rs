@@ -1,8 +1,8 @@
 //! What a lesson shows once a question is answered or a task is over.
 
 use itertools::{Itertools, chain};
-use paxoscope::engine::syntax::{Lesson, PageKind, strip_markdown};
 use paxoscope::lesson::FrameKind;
+use paxoscope::lesson::format::{Lesson, PageKind, strip_markdown};
 use paxoscope::tui::app::{App, Key, Session};
 use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::style::{Color, Modifier};

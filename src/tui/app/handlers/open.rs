@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::engine::syntax::Lesson;
+use crate::lesson::format::Lesson;
 use crate::tui::app::availability::unsafe_setting_to_demonstrate;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;

@@ -6,7 +6,7 @@
 //! ```
 
 use crate::engine::sim::{Action, ActionKind};
-use crate::engine::syntax::LessonTrack;
+use crate::lesson::format::LessonTrack;
 use crate::lesson::{FrameKind, Task};
 use crate::tui::app::availability::check_task_allows;
 use crate::tui::app::input::targeted_commands::{

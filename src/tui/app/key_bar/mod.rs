@@ -17,7 +17,7 @@ use super::availability::{check_available, counterexample_to_suggest};
 use super::input::{AppCommand, KeyAvailability, KeyHint, Menu, Move};
 use super::session::{Mode, Session};
 use super::workspace::Workspace;
-use crate::engine::syntax::LessonTrack;
+use crate::lesson::format::LessonTrack;
 
 /// Returns the keys for `session`, which is the one on top of `workspace`.
 pub(crate) fn session_key_hints(session: &Session, workspace: &Workspace) -> Vec<KeyHint> {

@@ -3,7 +3,7 @@
 
 use super::ranking::{Document, LOWER_RANK_WEIGHT, Match, rank};
 use super::text_input::TextInput;
-use crate::engine::syntax::escape_markdown;
+use crate::lesson::format::escape_markdown;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 

@@ -14,7 +14,8 @@ use super::input::InputError;
 use super::library::{ContentLibrary, SaveData, SaveFileKey};
 use super::session::free_play::{FreePlay, experiment, resume};
 use super::session::{Session, load_scenario};
-use crate::engine::syntax::{FileError, Lesson, Scenario};
+use crate::engine::syntax::{FileError, Scenario};
+use crate::lesson::format::Lesson;
 use autosaver::Autosaver;
 
 /// The library and the open sessions. A session is saved before it closes or another covers it.

@@ -6,12 +6,10 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use crate::engine::sim::{Action, Machine};
-use crate::engine::syntax::{
-    Lesson, LessonText, LessonTrack, PageKind, escape_markdown, example_reach_query,
-    resembles_reach_query,
-};
+use crate::engine::syntax::{example_reach_query, resembles_reach_query};
 use crate::engine::wording::join_with_and;
 use crate::lesson::built_in_lessons;
+use crate::lesson::format::{Lesson, LessonText, LessonTrack, PageKind, escape_markdown};
 use crate::tui::app::help::{GLOSSARY, HelpPage, LEGEND};
 use crate::tui::app::input::{AppCommand, Menu};
 use crate::tui::app::library::ContentLibrary;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::engine::syntax::strip_markdown;
+use crate::lesson::format::strip_markdown;
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice};
 
 /// The feedback refers to a longer choice by its number.

@@ -7,13 +7,12 @@ use std::ops::Deref;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
-use super::error::{is_unprintable, quote_user_input, unknown_name_message};
 use super::markdown;
-use super::scenario::TimedLine;
 use crate::engine::narration::pseudocode::{CodeLine, Listing};
 use crate::engine::narration::{ProofBallots, ViewItem};
 use crate::engine::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::engine::sim::{ActionKind, PlotQuantity, Predicate};
+use crate::engine::syntax::{TimedLine, is_unprintable, quote_user_input, unknown_name_message};
 
 /// One page of a lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]

@@ -7,15 +7,14 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use super::error::{FileError, did_you_mean};
 use super::page::{LessonText, Page, PageStart, QuestionSpec};
-use super::ron_file::{
-    FieldError, FieldPath, FormatVersion, PathSegment, parse_ron, root_struct_name,
-};
-use super::scenario::check_cluster_setup;
 use crate::engine::narration::{ViewItem, ViewOptions};
 use crate::engine::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions};
 use crate::engine::sim::Setup;
+use crate::engine::syntax::{
+    FieldError, FieldPath, FileError, FormatVersion, PathSegment, check_cluster_setup,
+    did_you_mean, parse_ron, root_struct_name,
+};
 use crate::engine::wording::truncate;
 
 /// A run can be converted into a lesson. This limit leaves room for the longest possible run.
