@@ -14,9 +14,7 @@ mod cursor_tree;
 mod digits;
 mod marks;
 mod message_queue;
-mod plan;
 mod replay;
-mod rival_commands;
 mod rows;
 mod run_tree;
 mod scenario;
@@ -40,9 +38,5 @@ pub use bug_free_replay::BugFreeReplayPlan;
 pub use digits::{Bundle, Digits};
 #[doc(hidden)]
 pub use marks::{MarkKind, TimelineMark};
-#[doc(hidden)]
-pub use plan::Plan;
-#[doc(hidden)]
-pub use rival_commands::{Contender, RivalCommands, RivalCommandsError};
 #[doc(hidden)]
 pub use rows::{LabelRows, anchor_in_flight};

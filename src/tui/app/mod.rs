@@ -32,6 +32,8 @@ mod library;
 mod notice;
 mod overlay;
 mod panel;
+mod plan;
+mod rival_commands;
 mod session;
 mod state;
 mod workspace;

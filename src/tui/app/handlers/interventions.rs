@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 
 use crate::engine::protocol::{Ballot, LeaderId};
 use crate::engine::sim::{Action, Envelope, Machine, pick_rival, plan_preemption};
-use crate::engine::timeline::Plan;
 use crate::tui::app::availability::counterexample_to_suggest;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
@@ -16,6 +15,7 @@ use crate::tui::app::input::targeted_commands::{
     first_unused_round, is_duel_on, isolation_action, leader_on, plan_duel_toggle,
     plan_rival_commands,
 };
+use crate::tui::app::plan::Plan;
 use crate::tui::app::session::free_play::{FreePlay, options};
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::displayed_messages;

@@ -9,11 +9,12 @@ use super::option_values::OptionsMenuValues;
 use crate::engine::checker::{Goal, ReachQuestion};
 use crate::engine::protocol::{LeaderId, ProcessId};
 use crate::engine::sim::{Action, Envelope, Machine, World};
-use crate::engine::timeline::{NodeId, RivalCommandsError};
+use crate::engine::timeline::NodeId;
 use crate::lesson::format::Lesson;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::help::HelpPage;
 use crate::tui::app::panel::PanelTab;
+use crate::tui::app::rival_commands::RivalCommandsError;
 
 /// The meaning of a key, a click, or a completed menu or prompt.
 #[derive(Clone, PartialEq, Debug)]

@@ -19,7 +19,9 @@ use crate::engine::sim::{
     Action, BackOff, ClientRequest, CommandArgument, DirectProposal, Envelope, Machine,
     OptionChange, Partition, ProcessRef, State, World, in_order_to_ask, next_client_request,
 };
-use crate::engine::timeline::{Plan, RivalCommands, RunTree};
+use crate::engine::timeline::RunTree;
+use crate::tui::app::plan::Plan;
+use crate::tui::app::rival_commands::RivalCommands;
 
 /// Every targeted command, in the order in which the fault menu and the help list them.
 pub(crate) const TARGETED_COMMANDS: &[&TargetedCommand] = &[

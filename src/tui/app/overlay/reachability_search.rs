@@ -13,10 +13,11 @@ use crate::engine::checker::{
 use crate::engine::narration::{ViewOptions, VoteGrid};
 use crate::engine::protocol::Slot;
 use crate::engine::sim::{Action, Pattern, Predicate, SetupError};
-use crate::engine::timeline::{Plan, RunTree};
+use crate::engine::timeline::RunTree;
 use crate::engine::wording::format_count;
 use crate::tui::app::SEARCH_STEPS_PER_TIME_SLICE;
 use crate::tui::app::input::DescribedGoal;
+use crate::tui::app::plan::Plan;
 
 /// Goals are suggested for this many of the newest commands.
 const MAX_SUGGESTED_COMMANDS: usize = 3;

@@ -8,9 +8,10 @@ use super::{FreePlay, UnsafeSetting};
 use crate::engine::narration::{HideableConcept, ViewItem, ViewOptions};
 use crate::engine::protocol::{Cluster, LeaderId, LeaderStart};
 use crate::engine::syntax::{FileError, Scenario};
-use crate::engine::timeline::{BugFreeReplayPlan, Plan, Replay, RunTree, run_from_scenario};
+use crate::engine::timeline::{BugFreeReplayPlan, Replay, RunTree, run_from_scenario};
 use crate::lesson::LessonFrame;
 use crate::tui::app::input::InputError;
+use crate::tui::app::plan::Plan;
 use crate::tui::scene::{MainContent, main_content};
 
 /// Creates an experiment from a copy of `run`, which a lesson is showing at `frame`.

@@ -11,12 +11,13 @@ use crate::engine::protocol::ProtocolOptions;
 use crate::engine::sim::{
     Action, BackOff, Clock, OptionChange, Setup, TimingSettings, next_client_request,
 };
-use crate::engine::timeline::{Plan, RunTree};
+use crate::engine::timeline::RunTree;
 use crate::engine::wording::join_with_and;
 use crate::lesson::LessonFrame;
 use crate::tui::app::input::targeted_commands::is_duel_on;
 use crate::tui::app::input::{InputError, OptionsMenuValues};
 use crate::tui::app::library::DEFAULT_RUN_TITLE;
+use crate::tui::app::plan::Plan;
 
 /// Makes the leaders of timed mode wait for a timeout, if they are set to retry at once.
 pub(crate) fn stop_retrying_at_once(play: &mut FreePlay) -> Result<(), InputError> {

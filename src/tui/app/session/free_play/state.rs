@@ -13,8 +13,9 @@ use super::unsafe_setting::UnsafeSetting;
 use super::visibility::Visibility;
 use crate::engine::narration::ViewOptions;
 use crate::engine::sim::{Action, CommandSubmissionMode, TimingSettings};
-use crate::engine::timeline::{NodeId, Plan, RunTree};
+use crate::engine::timeline::{NodeId, RunTree};
 use crate::tui::app::input::InputError;
+use crate::tui::app::plan::Plan;
 use crate::tui::scene::{
     MainContent, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_stall,
     main_content, reports_new_violation,

@@ -7,8 +7,9 @@
 use std::time::Duration;
 
 use crate::engine::sim::{Action, Clock, CommandSubmissionMode, TimingSettings};
-use crate::engine::timeline::{NodeId, Plan, RunTree, next_timed_action, suggested_action};
+use crate::engine::timeline::{NodeId, RunTree, next_timed_action, suggested_action};
 use crate::tui::app::input::InputError;
+use crate::tui::app::plan::Plan;
 
 /// A run and its next step. Every method that moves or extends the run picks the next step again.
 #[derive(Clone)]

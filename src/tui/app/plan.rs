@@ -7,33 +7,33 @@ use crate::engine::sim::Action;
 
 /// The steps that are to follow the current state of a run.
 #[derive(Clone, Debug, Default)]
-pub struct Plan {
+pub(crate) struct Plan {
     /// The actions that are applied right away, and are undone together.
-    pub immediate: Vec<Action>,
+    pub(crate) immediate: Vec<Action>,
     /// The actions that follow. The user steps through them one at a time.
-    pub queued: Vec<Action>,
+    pub(crate) queued: Vec<Action>,
     /// The texts to show at some of the steps, by the index of the step in `queued`.
-    pub captions: BTreeMap<usize, String>,
+    pub(crate) captions: BTreeMap<usize, String>,
 }
 
 impl Plan {
     /// Returns the plan in which all `actions` are applied right away.
-    pub fn immediate(actions: Vec<Action>) -> Self {
+    pub(crate) fn immediate(actions: Vec<Action>) -> Self {
         Self { immediate: actions, ..Self::default() }
     }
 
     /// Returns the plan in which the user steps through all `actions`.
-    pub fn queued(actions: Vec<Action>) -> Self {
+    pub(crate) fn queued(actions: Vec<Action>) -> Self {
         Self { queued: actions, ..Self::default() }
     }
 
     /// Returns the plan in which the first `count` of `actions` are applied right away.
-    pub fn split_at(mut actions: Vec<Action>, count: usize) -> Self {
+    pub(crate) fn split_at(mut actions: Vec<Action>, count: usize) -> Self {
         Self { queued: actions.split_off(count.min(actions.len())), ..Self::immediate(actions) }
     }
 
     /// Adds `text` to the caption of the last queued step.
-    pub fn append_to_last_caption(&mut self, text: &str) {
+    pub(crate) fn append_to_last_caption(&mut self, text: &str) {
         self.captions
             .entry(self.queued.len().saturating_sub(1))
             .and_modify(|caption| *caption += &format!(" {text}"))

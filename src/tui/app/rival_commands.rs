@@ -7,38 +7,37 @@
 use itertools::Itertools;
 
 use super::plan::Plan;
-use super::run_tree::RunTree;
-use super::suggested_action::run_until_idle;
 use crate::engine::protocol::{AcceptorId, CommandId, LeaderId, ProcessId, Slot};
 use crate::engine::sim::{
     Action, CannotPreempt, CommandArgument, DirectProposal, Envelope, Step, World,
     next_client_request, pick_rival, plan_preemption,
 };
+use crate::engine::timeline::{RunTree, run_until_idle};
 
 /// A takeover in which `pmax` makes the new leader, the *rival*, give up its own command.
 #[derive(Clone, Debug)]
-pub struct RivalCommands {
+pub(crate) struct RivalCommands {
     /// The slot that both leaders want.
-    pub slot: Slot,
+    pub(crate) slot: Slot,
     /// The active leader, whose command gets a single vote, and then the rival.
-    pub contenders: [Contender; 2],
+    pub(crate) contenders: [Contender; 2],
     /// The steps that give the leaders their commands are applied right away. The user then steps
     /// through the single vote and the rival's phase 1.
-    pub plan: Plan,
+    pub(crate) plan: Plan,
 }
 
 /// A leader, and the command that was proposed to it alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Contender {
+pub(crate) struct Contender {
     /// The leader.
-    pub leader: LeaderId,
+    pub(crate) leader: LeaderId,
     /// The command.
-    pub command: CommandId,
+    pub(crate) command: CommandId,
 }
 
 /// The reason why two leaders can't be given rival commands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum RivalCommandsError {
+pub(crate) enum RivalCommandsError {
     /// The cluster does not become idle within the step limit.
     #[error("the cluster is too busy; let it finish its work first")]
     Busy,
@@ -63,7 +62,7 @@ impl RivalCommands {
     /// # Errors
     ///
     /// Fails if the cluster stays busy, or lacks a leader, a rival, a voter or a way to propose.
-    pub fn plan(start: &RunTree) -> Result<Self, RivalCommandsError> {
+    pub(crate) fn plan(start: &RunTree) -> Result<Self, RivalCommandsError> {
         let idle = run_until_idle(start).ok_or(RivalCommandsError::Busy)?;
         let world = idle.world();
         let leader = world
