@@ -1,7 +1,7 @@
 //! Tests of the engine, which need no screen.
 
 pub(crate) mod checker;
-mod narration;
+pub(crate) mod narration;
 mod protocol;
 mod sim;
 mod syntax;

@@ -5,6 +5,7 @@
 //! `assets/file-formats.txt` describes them.
 
 mod app;
+mod box_contents;
 pub(crate) mod fixtures;
 mod scene;
 mod widgets;

@@ -1,5 +1,5 @@
-//! Describes a run in text: what each step does, each process's variables and status, grids of the
-//! replicas' logs and of the acceptors' votes, and the pseudocode.
+//! Describes a run in text: what each step does, grids of the replicas' logs and of the acceptors'
+//! votes, and the pseudocode.
 //!
 //! - A step's *narration* says what happened: `A0 accepts ⟨0.0, 1, A⟩.`
 //! - Its *summary* is a few words for the list of events: `L0 decides A for slot 1`.
@@ -11,7 +11,6 @@
 //! the lecture slides.
 
 mod actions;
-mod box_contents;
 mod cluster_notes;
 mod description;
 mod environment; // Faults, timers and option changes.
@@ -33,15 +32,12 @@ mod violation;
 pub use actions::describe_upcoming_action;
 pub use grids::{LogCell, LogGrid, PValueVoteRow, ProofMarks, VoteGrid};
 pub use milestone::Milestone;
+pub(crate) use roles::leader::{highest_competing_vote, reported_votes};
 pub use step::{narrate_step, preview_action_narration, summarize_step};
 pub use view_options::{HideableConcept, ProcessGroup, ProofBallots, ViewItem, ViewOptions};
 pub use violation::{SafetyStatus, describe_violation};
 
 // Public only for the application and its tests.
-#[doc(hidden)]
-pub use box_contents::{
-    ReplyStatus, Tally, VisibleField, lost_vote_wordings, process_status_wordings, visible_fields,
-};
 #[doc(hidden)]
 pub use cluster_notes::{
     lagging_replica_note, outdated_leaders, pending_configuration_note, reproposal_note,

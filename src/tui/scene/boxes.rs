@@ -3,15 +3,15 @@
 
 use std::time::Duration;
 
+use super::box_contents::{
+    Tally, VisibleField, lost_vote_wordings, process_status_wordings, visible_fields,
+};
 use super::disclosure::Disclosure;
 use super::input::{SceneInput, Selection};
 use super::picture::{ClientView, NameView, NodeBadge, NodeView, SideView};
 use super::story::Story;
 use crate::engine::narration::HideableConcept::{Chosen, Clients};
-use crate::engine::narration::{
-    ProcessGroup, Tally, ViewOptions, VisibleField, lost_vote_wordings, outdated_leaders,
-    process_status_wordings, visible_fields,
-};
+use crate::engine::narration::{ProcessGroup, ViewOptions, outdated_leaders};
 use crate::engine::protocol::{Ballot, ClientId, LeaderId, Phase, ProcessId, ReplicaId};
 use crate::engine::sim::{
     AcceptorStatus, Action, CommandConflict, ConflictKind, FailureDetector, Machine, ProcessField,

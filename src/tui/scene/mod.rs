@@ -22,6 +22,7 @@
 //! Start with `screens.rs`, which builds the scene of each kind of screen, and `story.rs`, which
 //! says what its picture points out. [`picture`] defines the terms for the parts of the cluster.
 
+pub mod box_contents;
 mod boxes;
 mod disclosure;
 mod history;

@@ -22,7 +22,7 @@
 
 use std::time::Duration;
 
-use crate::engine::narration::{Tally, VisibleField};
+use super::box_contents::{Tally, VisibleField};
 use crate::engine::protocol::{
     Ballot, Cluster, CommandId, Op, OpResult, ProcessId, QuorumTally, Slot,
 };

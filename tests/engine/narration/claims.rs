@@ -4,8 +4,7 @@
 use std::collections::BTreeSet;
 
 use paxoscope::engine::narration::{
-    SUMMARY_WIDTH, ViewOptions, describe_upcoming_action, narrate_step, process_status_wordings,
-    summarize_step,
+    SUMMARY_WIDTH, ViewOptions, describe_upcoming_action, narrate_step, summarize_step,
 };
 use paxoscope::engine::protocol::{
     Ballot, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Message, Phase, ProcessId,
@@ -14,6 +13,7 @@ use paxoscope::engine::protocol::{
 use paxoscope::engine::sim::{Action, Machine, Step, World, process_fields};
 use paxoscope::engine::syntax::format_action;
 use paxoscope::engine::wording::comma_separated;
+use paxoscope::tui::scene::box_contents::process_status_wordings;
 use unicode_width::UnicodeWidthStr;
 
 use super::default_view;

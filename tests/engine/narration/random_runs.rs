@@ -14,7 +14,7 @@ use super::{Run, claims, default_view};
 const STEPS_PER_RUN: usize = 120;
 
 /// The steps of one random run per option set.
-pub(super) static STEPS: LazyLock<Vec<Step>> = LazyLock::new(|| random_steps(0, &[]));
+pub(crate) static STEPS: LazyLock<Vec<Step>> = LazyLock::new(|| random_steps(0, &[]));
 
 #[test]
 fn narration_is_accurate_and_rarely_exceeds_its_width() {

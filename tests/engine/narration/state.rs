@@ -1,85 +1,22 @@
-//! Tests of what describes a state: process statuses, violations, and the grids of logs and votes.
+//! Tests of what describes a state: outdated leaders, violations, and the grids of logs and votes.
 
 use paxoscope::engine::narration::{
-    LogCell, LogGrid, SafetyStatus, Tally, ViewOptions, VoteGrid, describe_violation,
-    outdated_leaders, process_status_wordings, visible_fields,
+    LogCell, LogGrid, SafetyStatus, ViewOptions, VoteGrid, describe_violation, outdated_leaders,
 };
 use paxoscope::engine::protocol::{CommandId, Slot};
 use paxoscope::engine::sim::{Detail, Invariant, ProcessField, process_fields};
 
 use super::{
-    L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVAL_PROPOSALS, Run, default_view, view_showing_only,
+    L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVAL_PROPOSALS, Run, default_view, two_slots_in_phase_2,
 };
 
 const A: CommandId = CommandId::with_default_name(0);
 const B: CommandId = CommandId::with_default_name(1);
 
-/// Returns the text that says which replies the leader `process` has received and still needs.
-fn reply_status(run: &Run, view: &ViewOptions, process: &str) -> String {
-    let leader = &run.state.world.leader(process.parse().unwrap()).unwrap().state;
-    Tally::new(view, &run.state, None, leader).map_or(String::new(), |tally| tally.to_string())
-}
-
 fn violation_text(run: &Run, view: &ViewOptions, invariant: Invariant) -> String {
     let violations = run.state.monitor.violations();
     let violation = violations.iter().find(|violation| violation.invariant() == invariant);
     describe_violation(view, &run.state.world, violation.unwrap())
-}
-
-#[test]
-fn status_counts_only_replies_that_have_arrived() {
-    let mut run =
-        Run::new(RIVAL_PROPOSALS, "elect L0; deliver L0>A0; deliver L0>A1; deliver A0>L0");
-    assert_eq!(
-        reply_status(&run, &default_view(), "L0"),
-        "promises (1 to go): from A0; none yet from A1 and A2"
-    );
-    run.play("deliver A1>L0; deliver L0>A0; deliver L0>A1");
-    assert_eq!(
-        reply_status(&run, &default_view(), "L0"),
-        "slot 1: L0 heard (2 to go): none yet from A0, A1 and A2"
-    );
-    assert_eq!(reply_status(&run, &view_showing_only(&["L0.proposals"]), "L0"), "");
-    run.play("deliver A0>L0; deliver A1>L0; crash A2");
-    assert_eq!(reply_status(&run, &default_view(), "L0"), "");
-}
-
-#[test]
-fn status_does_not_count_standby_acceptors_as_replies() {
-    let mut run = Run::new(
-        "cluster: (standby: 2)",
-        "submit C0 put k a; deliver C0>R0; deliver R0>L0; elect L0",
-    );
-    assert_eq!(
-        reply_status(&run, &default_view(), "L0"),
-        "promises (2 to go): none yet from A0, A1 and A2"
-    );
-    run.play("deliver L0>A0; deliver A0>L0");
-    assert_eq!(
-        reply_status(&run, &default_view(), "L0"),
-        "promises (1 to go): from A0; none yet from A1 and A2"
-    );
-    run.play("deliver L0>A1; deliver A1>L0");
-    assert_eq!(
-        reply_status(&run, &default_view(), "L0"),
-        "slot 1: L0 heard (2 to go): none yet from A0, A1 and A2"
-    );
-}
-
-#[test]
-fn status_shows_preemption_and_pending_slots() {
-    let run = Run::new(
-        RIVAL_PROPOSALS,
-        &format!(
-            "{L0_IS_ELECTED}; {L1_IS_NEARLY_ELECTED}; deliver L0>A0 p2a; deliver A0>L0;
-            submit C0 put k c; deliver C0>R0"
-        ),
-    );
-    let wordings = |process: &str| {
-        process_status_wordings(&default_view(), &run.state.world, None, process.parse().unwrap())
-    };
-    assert_eq!(wordings("L0"), ["preempted by 0.1", "lost to 0.1"]);
-    assert_eq!(wordings("R0"), ["waiting for slot 1", "awaits slot 1"]);
 }
 
 #[test]
@@ -131,17 +68,6 @@ fn safety_status_remembers_an_earlier_violation() {
         SafetyStatus::from_state(&run.state),
         SafetyStatus::ViolatedEarlier(Invariant::BallotNeverDecreases)
     );
-}
-
-/// Returns a run in which R0 has proposed A and B, and L0 has sent a p2a for each.
-fn two_slots_in_phase_2() -> Run {
-    Run::new(
-        "cluster: (clients: 2)",
-        &format!(
-            "submit C0 put k a; submit C1 put k b; deliver C0>R0; deliver C1>R0;
-            deliver R0>L0 propose(1, A); deliver R0>L0; {L0_IS_ELECTED}"
-        ),
-    )
 }
 
 /// Gets the `p2a` with these `arguments` accepted and decided.
@@ -235,43 +161,10 @@ fn vote_grid_lists_the_highest_ballot_first() {
 }
 
 #[test]
-fn visible_fields_keep_the_newest_entries_and_mark_changes() {
-    let mut run = two_slots_in_phase_2();
-    let step = run.play("deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a").unwrap();
-    let (before, after) = (&step.before.world, &step.after.world);
-    let fields = visible_fields(&default_view(), Some(before), after, "A0".parse().unwrap(), 1);
-    assert_eq!(fields[0].values, [("0.0".to_owned(), false)]);
-    assert_eq!(fields[1].field, ProcessField::Accepted);
-    assert_eq!(fields[1].values, [("⟨0.0, 2, B⟩".to_owned(), true)]);
-    assert_eq!(fields[1].omitted, 1);
-}
-
-#[test]
 fn commands_are_named_in_nested_values() {
     let run = two_slots_in_phase_2();
     let fields = process_fields(&run.state.world, "R0".parse().unwrap());
     let (_, proposals) =
         fields.into_iter().find(|(field, _)| *field == ProcessField::Proposals).unwrap();
     assert_eq!(default_view().notation(Detail::Exact).value(&proposals), "[(1, A), (2, B)]");
-}
-
-#[test]
-fn status_names_reported_pvalues_and_counts_the_current_ballot_first() {
-    let script = format!(
-        "{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver A0>L0; elect L0; deliver L0>A0; deliver A0>L0"
-    );
-    let run = Run::new(RIVAL_PROPOSALS, &script);
-    assert_eq!(
-        reply_status(&run, &default_view(), "L0"),
-        "promises (1 to go): from A0; none yet from A1 and A2"
-    );
-    let wordings =
-        process_status_wordings(&default_view(), &run.state.world, None, "L0".parse().unwrap());
-    assert_eq!(wordings[0], "reported: ⟨0.0, 1, A⟩");
-    let run =
-        Run::new(RIVAL_PROPOSALS, &format!("{script}; deliver L0>A1 p1a(1.0); deliver A1>L0"));
-    assert_eq!(
-        reply_status(&run, &default_view(), "L0"),
-        "slot 1: L0 heard (2 to go): none yet from A0, A1 and A2"
-    );
 }

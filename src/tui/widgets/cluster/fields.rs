@@ -13,9 +13,9 @@ use std::ops::Range;
 use ratatui::style::{Style, Stylize};
 use ratatui::text::Line;
 
-use crate::engine::narration::VisibleField;
 use crate::engine::sim::ProcessField;
 use crate::engine::wording::truncate;
+use crate::tui::scene::box_contents::VisibleField;
 use crate::tui::scene::picture::NodeView;
 use crate::tui::widgets::text::{
     display_width, first_fitting_text, highlight_notation, highlight_notation_as_chosen,

@@ -21,10 +21,10 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Padding, Widget};
 
 use super::fields::{StyledField, field_in_reverse_video};
-use crate::engine::narration::{ReplyStatus, Tally, VisibleField};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{FailureDetector, ProcessField};
 use crate::engine::wording::{comma_separated, format_count};
+use crate::tui::scene::box_contents::{ReplyStatus, Tally, VisibleField};
 use crate::tui::scene::picture::{NameView, NodeBadge, NodeView};
 use crate::tui::widgets::text::{
     display_width, draw_lines, first_fitting_text, format_seconds, highlight_notation, nth_row,

@@ -22,10 +22,11 @@ use super::dots::{DotFormat, Dots};
 use super::fields::StyledField;
 use super::labels::{Direction, MessageLabel};
 use super::node::{fill_as_crashed, process_name_span, tally_line};
-use crate::engine::narration::{ProcessGroup, VisibleField};
+use crate::engine::narration::ProcessGroup;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::ProcessField;
 use crate::tui::app::ClickTarget;
+use crate::tui::scene::box_contents::VisibleField;
 use crate::tui::scene::picture::{
     ClusterPicture, MessageView, NodeBadge, NodeView, Prominence, SideView,
 };

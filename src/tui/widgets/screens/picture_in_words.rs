@@ -10,9 +10,10 @@
 
 use itertools::{Itertools, chain, izip};
 
-use crate::engine::narration::{PValueVoteRow, ProofMarks, VisibleField, VoteGrid};
+use crate::engine::narration::{PValueVoteRow, ProofMarks, VoteGrid};
 use crate::engine::sim::{Detail, Envelope, Machine, Notation, ProcessField};
 use crate::engine::wording::join_with_and;
+use crate::tui::scene::box_contents::VisibleField;
 use crate::tui::scene::picture::{
     ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, NodeView,
 };

@@ -15,8 +15,9 @@ use std::fmt;
 
 use itertools::{Itertools, iproduct};
 
-use super::roles::leader::{highest_competing_vote, reported_votes};
-use super::{HideableConcept, ViewOptions};
+use crate::engine::narration::{
+    HideableConcept, ViewOptions, highest_competing_vote, reported_votes,
+};
 use crate::engine::protocol::{
     AcceptorId, AcceptorSet, CommanderBranch, HandlerBranch, Leader, LeaderBranch, MessageKind,
     PValue, PhaseRequest, ProcessId, QuorumTally, ScoutBranch,

@@ -1,4 +1,4 @@
-//! Checks the pseudocode and the tallies of random steps against the state before and after them.
+//! Checks the pseudocode of random steps against the state before and after them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,10 +6,7 @@ use itertools::Itertools;
 use paxoscope::engine::narration::pseudocode::{
     ExecutedLine, LISTINGS, LineStatus, Listing, OwnerCode, executed_handlers, executed_lines,
 };
-use paxoscope::engine::narration::{ReplyStatus, Tally};
-use paxoscope::engine::protocol::{
-    Ballot, CommanderBranch, HandlerBranch, Message, MessageKind, ProcessId, ScoutBranch,
-};
+use paxoscope::engine::protocol::{Ballot, Message, MessageKind, ProcessId};
 use paxoscope::engine::sim::{Action, Envelope, Step, World};
 use paxoscope::engine::syntax::format_action;
 
@@ -162,54 +159,6 @@ fn comparison_of_slots_shows_their_actual_order() {
             }
         }
     }
-}
-
-#[test]
-fn tally_says_enough_exactly_when_its_scout_or_commander_has_succeeded() {
-    let mut run = Run::after_unchecked(
-        "options: (bugs: [count_duplicates])",
-        "elect L0; deliver all; propose L0 1 A; deliver L0>A0; duplicate A0>L0; deliver A0>L0",
-    );
-    let duplicate_vote = run.play("deliver A0>L0").unwrap();
-    for step in STEPS.iter().chain([&duplicate_vote]) {
-        let Action::Deliver(envelope) = &step.action else {
-            continue;
-        };
-        let ProcessId::Leader(id) = envelope.to else {
-            continue;
-        };
-        let leader = &step.after.world.leader(id).unwrap().state;
-        // A leader ignores the outcome of an election that it has moved on from.
-        let is_outdated_election = step.handler_branches().any(|branch| {
-            matches!(branch, HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot, .. })
-                if *ballot != leader.ballot_num)
-        });
-        let has_succeeded = step.handler_branches().any(|branch| match branch {
-            HandlerBranch::Scout(ScoutBranch::P1bQuorum) => !is_outdated_election,
-            HandlerBranch::Commander(CommanderBranch::P2bQuorum { .. }) => true,
-            _ => false,
-        });
-        let tally = Tally::new(&default_view(), &step.after, Some(step), leader);
-        let text = tally.as_ref().and_then(Tally::remaining_text).unwrap_or_default();
-        let action = format_action(&step.action, &step.before.world);
-        assert_eq!(text.contains("enough"), has_succeeded, "{tally:?} after `{action}`");
-        let is_rejected = |(_, reply): &(_, ReplyStatus)| *reply == ReplyStatus::Rejected;
-        let shows_rejection = tally.is_some_and(|tally| tally.replies.iter().any(is_rejected));
-        assert!(!shows_rejection || envelope.message.is_rejection(), "after `{action}`");
-    }
-}
-
-#[test]
-fn tally_keeps_a_vote_that_has_overtaken_its_acceptors_rejection() {
-    let mut run = Run::after_unchecked(
-        "",
-        "elect L0; phase1 L0 A0 A1; propose L0 1 A; deliver L0>A2 p2a; deliver L0>A2 p1a; \
-         resend L0; deliver L0>A2 p2a; deliver A2>L0 p2b(0.0, 1)",
-    );
-    let step = run.play("deliver A2>L0 p2b(none, 1)").unwrap();
-    let leader = &step.after.world.leaders()[0].state;
-    let tally = Tally::new(&default_view(), &step.after, Some(&step), leader).unwrap();
-    assert_eq!(tally.remaining_text().as_deref(), Some("1 to go"));
 }
 
 fn ballot_text(ballot: Option<Ballot>) -> String {
