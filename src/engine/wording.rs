@@ -31,7 +31,7 @@ pub fn join_with_and<T: ToString>(items: impl IntoIterator<Item = T>) -> String 
 }
 
 /// Joins `items` as in `A0, A1 or A2`. Returns an empty string if there are none.
-pub fn join_with_or<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+pub(crate) fn join_with_or<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     join_with("or", items)
 }
 
@@ -45,7 +45,10 @@ fn join_with<T: ToString>(conjunction: &str, items: impl IntoIterator<Item = T>)
 }
 
 /// Returns the first of `candidates` that fits in `width` columns, or else the last.
-pub fn first_that_fits(width: usize, candidates: impl IntoIterator<Item = String>) -> String {
+pub(crate) fn first_that_fits(
+    width: usize,
+    candidates: impl IntoIterator<Item = String>,
+) -> String {
     let mut text = String::new();
     for candidate in candidates {
         text = candidate;

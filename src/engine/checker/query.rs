@@ -206,7 +206,7 @@ impl Budget {
     }
 
     /// Returns the kinds of action that a search may take next.
-    pub fn allowed_action_kinds(self) -> impl Iterator<Item = ActionKind> {
+    pub(crate) fn allowed_action_kinds(self) -> impl Iterator<Item = ActionKind> {
         Self::SEARCHED_KINDS.into_iter().filter(move |&kind| self.allows(kind))
     }
 

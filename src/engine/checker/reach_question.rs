@@ -141,7 +141,10 @@ impl ReachQuestion {
     ///
     /// Returns the question with those new ballots, and the new run. Returns `None` if the question
     /// is dotted, or if a bug prevents the new run.
-    pub fn with_leader_per_command(&self, actions: &[Action]) -> Option<(Self, Vec<Action>)> {
+    pub(crate) fn with_leader_per_command(
+        &self,
+        actions: &[Action],
+    ) -> Option<(Self, Vec<Action>)> {
         let (numbering, mut setup) = (self.numbering?, self.fresh_start.clone()?);
         let mut summaries = summarize_ballots(&World::new(&setup).ok()?, actions);
         // With a bug, one ballot can have two commands. A leader for each would split that ballot.

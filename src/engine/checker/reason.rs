@@ -222,7 +222,7 @@ impl Reason {
     }
 
     /// Returns `true` if the reason could stop being true once an acceptor's disk is wiped.
-    pub const fn relies_on_disks(&self) -> bool {
+    pub(crate) const fn relies_on_disks(&self) -> bool {
         match self {
             Self::AlreadyPerformed(_)
             | Self::StandbyAcceptor(_)

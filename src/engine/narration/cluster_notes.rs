@@ -133,7 +133,7 @@ pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
 }
 
 /// If `step` starts phase 2 for a slot that is already chosen, explains why the leader does that.
-pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
+pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
     // Once a bug has had an effect, the leader may be proposing the chosen command only by luck.
     if step.after.monitor.has_deviated_from_correct_paxos() {
         return None;
@@ -159,7 +159,7 @@ pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
 }
 
 /// Returns a note if a running replica has missed a decision, and won't notice until the next one.
-pub fn lagging_replica_note(world: &World) -> Option<String> {
+pub(crate) fn lagging_replica_note(world: &World) -> Option<String> {
     if world.deliverable_messages().next().is_some() {
         return None;
     }

@@ -115,7 +115,7 @@ pub(super) fn describe_option_change(
 
 /// Returns `change` in a few words, such as `Inject bug amnesia` or `Duel starts`. In a duel,
 /// preempted leaders retry at once.
-pub fn summarize_option_change(change: OptionChange) -> String {
+pub(crate) fn summarize_option_change(change: OptionChange) -> String {
     let switches_away_from = |on_preempted| {
         let mut options = ProtocolOptions { on_preempted, ..ProtocolOptions::default() };
         change.apply_to(&mut options);

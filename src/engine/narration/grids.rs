@@ -84,7 +84,7 @@ impl VoteGrid {
 
     /// Like [`Self::new`], but adds the `supposed` votes for `slot`, which the model checker has
     /// found to be unreachable from `state`.
-    pub fn with_supposed_votes(
+    pub(crate) fn with_supposed_votes(
         view: &ViewOptions,
         state: &State,
         slot: Slot,
@@ -132,7 +132,7 @@ impl VoteGrid {
     }
 
     /// Returns `true` if any of the votes is only supposed.
-    pub fn has_supposed_votes(&self) -> bool {
+    pub(crate) fn has_supposed_votes(&self) -> bool {
         self.rows.iter().any(|row| row.supposed_voters.count() > 0)
     }
 }
@@ -167,7 +167,7 @@ pub enum LogCell {
 
 impl LogCell {
     /// Returns what a legend says about the cell, or `None` if it needs no explanation.
-    pub const fn legend_text(self) -> Option<&'static str> {
+    pub(crate) const fn legend_text(self) -> Option<&'static str> {
         match self {
             Self::Proposed(_) => Some("proposed"),
             Self::Decided(_) => Some("behind a gap"),

@@ -32,27 +32,24 @@ mod violation;
 pub use actions::describe_upcoming_action;
 pub use grids::{LogCell, LogGrid, PValueVoteRow, ProofMarks, VoteGrid};
 pub use milestone::Milestone;
-pub(crate) use roles::leader::{highest_competing_vote, reported_votes};
 pub use step::{narrate_step, preview_action_narration, summarize_step};
 pub use view_options::{HideableConcept, ProcessGroup, ProofBallots, ViewItem, ViewOptions};
 pub use violation::{SafetyStatus, describe_violation};
 
 // Public only for the application and its tests.
 #[doc(hidden)]
-pub use cluster_notes::{
-    lagging_replica_note, outdated_leaders, pending_configuration_note, reproposal_note,
-};
+pub use cluster_notes::{outdated_leaders, pending_configuration_note};
 #[doc(hidden)]
 pub use description::SUMMARY_WIDTH;
-#[doc(hidden)]
-pub use environment::summarize_option_change;
 #[doc(hidden)]
 pub use losses::loss_note;
 #[doc(hidden)]
 pub use phrases::NARRATION_WIDTH;
 #[doc(hidden)]
-pub use progress::{progress_wordings, repair_advice, timed_stall_reason, untimed_stall_reason};
-#[doc(hidden)]
-pub use roles::leader::takeover_note;
-#[doc(hidden)]
-pub use step::without_comparison;
+pub use progress::{timed_stall_reason, untimed_stall_reason};
+
+pub(crate) use cluster_notes::{lagging_replica_note, reproposal_note};
+pub(crate) use environment::summarize_option_change;
+pub(crate) use progress::{progress_wordings, repair_advice};
+pub(crate) use roles::leader::{highest_competing_vote, reported_votes, takeover_note};
+pub(crate) use step::without_comparison;

@@ -14,7 +14,7 @@ use crate::engine::sim::{
 use crate::engine::wording::{format_count, join_with_and, join_with_or};
 
 /// Returns a long and a short wording of `progress`: `stuck: 1 of 3 acceptors is up`, and `stuck`.
-pub fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {
+pub(crate) fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {
     let (verdict, cause) = match progress {
         Progress::CanDecide => return ["can decide"; 2].map(String::from),
         Progress::Duel(elections, slot) => {
@@ -123,7 +123,7 @@ fn describe_missing_quorum(
 }
 
 /// Returns the repair that `state` needs, if any: `To go on, restart A0 or A1.`
-pub fn repair_advice(state: &State, clock: Option<&Clock>) -> Option<String> {
+pub(crate) fn repair_advice(state: &State, clock: Option<&Clock>) -> Option<String> {
     let (actions, join): (_, fn(Vec<String>) -> String) = match Repair::find(state, clock)? {
         Repair::AnyOf(actions) => (actions, join_with_or),
         Repair::AllOf(actions) => (actions, join_with_and),

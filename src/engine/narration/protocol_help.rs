@@ -4,7 +4,7 @@ use crate::engine::protocol::{MessageKind, StableField};
 
 impl MessageKind {
     /// Returns a description of this kind of message, with an example.
-    pub const fn help_text(self) -> &'static str {
+    pub(crate) const fn help_text(self) -> &'static str {
         match self {
             Self::Request => "A client asks a replica to perform a command: `request(A)`.",
             Self::Response => "A replica returns the result to the client: `response(A, v1)`.",
@@ -69,7 +69,7 @@ impl StableField {
     }
 
     /// Returns the rule that this field survives a crash, as a clause without a period.
-    pub const fn durability_rule(self) -> &'static str {
+    pub(crate) const fn durability_rule(self) -> &'static str {
         match self {
             Self::AcceptorBallotNum => "an acceptor's ballot_num survives a crash",
             Self::AcceptorAccepted => "an acceptor's pvalues survive a crash",

@@ -171,7 +171,7 @@ impl OwnerCode {
 
     /// Returns the first handler that `step` is going to run, without revealing which lines will
     /// run. Returns `None` if no code is going to run.
-    pub fn upcoming(view: &ViewOptions, step: &Step) -> Option<Self> {
+    pub(crate) fn upcoming(view: &ViewOptions, step: &Step) -> Option<Self> {
         let lines = executed_handlers(view, step);
         let first = lines.chunk_by(|_, next| !next.is_header).next()?;
         let pending = first.iter().map(|line| ExecutedLine {

@@ -41,7 +41,7 @@ pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
 }
 
 /// Returns the `narration` of a step without the part on what correct Paxos would have done.
-pub fn without_comparison(narration: &str) -> &str {
+pub(crate) fn without_comparison(narration: &str) -> &str {
     narration.split_once(COMPARISON_OPENING).map_or(narration, |(actual, _)| actual)
 }
 

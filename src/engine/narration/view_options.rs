@@ -21,7 +21,7 @@ pub struct ViewOptions {
     /// Kinds of message that are not displayed.
     pub hidden_messages: BTreeSet<MessageKind>,
     /// Whether to color the names of commands. The text then has invisible
-    /// [marks](Notation::COMMAND_MARKS) around each name, so that the screen can find it.
+    /// marks around each name, so that the screen can find it.
     pub colors_command_names: bool,
     /// The ballots that the vote grid marks as m and n, if any.
     pub proof: Option<ProofBallots>,
@@ -51,7 +51,7 @@ impl Default for ViewOptions {
 impl ViewOptions {
     /// Returns a view of nothing but the acceptors' variables.
     #[must_use]
-    pub fn acceptors_only(&self) -> Self {
+    pub(crate) fn acceptors_only(&self) -> Self {
         Self {
             visible: ProcessGroup::Acceptors.field_view_items().collect(),
             hidden_messages: MessageKind::ALL.iter().copied().collect(),
@@ -61,6 +61,7 @@ impl ViewOptions {
 
     /// Returns this view with [`Self::colors_command_names`] set.
     #[must_use]
+    #[doc(hidden)]
     pub fn with_colored_command_names(&self) -> Self {
         Self { colors_command_names: true, ..self.clone() }
     }
@@ -76,7 +77,7 @@ impl ViewOptions {
     }
 
     /// Returns `true` if `concept` may be displayed and mentioned.
-    pub fn shows_concept(&self, concept: HideableConcept) -> bool {
+    pub(crate) fn shows_concept(&self, concept: HideableConcept) -> bool {
         self.visible.contains(&ViewItem::Concept(concept))
     }
 
@@ -88,6 +89,7 @@ impl ViewOptions {
     }
 
     /// Returns `true` if `field` gets a line in the box that shows `process`, space permitting.
+    #[doc(hidden)]
     pub fn shows_in_box(&self, process: ProcessId, field: ProcessField) -> bool {
         // A scout or commander is shown as a tally of the replies that it has received instead.
         if matches!(field, ProcessField::Scouts | ProcessField::Commanders) {
@@ -109,7 +111,7 @@ impl ViewOptions {
     }
 
     /// Returns `true` if any process on `machine` is displayed.
-    pub fn shows_machine(&self, machine: Machine) -> bool {
+    pub(crate) fn shows_machine(&self, machine: Machine) -> bool {
         machine.processes().any(|process| self.shows_process(process))
     }
 
@@ -121,7 +123,7 @@ impl ViewOptions {
 
     /// Returns `true` if a bug is enabled that the student is meant to find. The narration must
     /// then be equally cautious under every bug, or its wording would reveal which bug is on.
-    pub fn hides_enabled_bug(&self, context: &ProtocolContext) -> bool {
+    pub(crate) fn hides_enabled_bug(&self, context: &ProtocolContext) -> bool {
         !self.shows_concept(HideableConcept::RuleChanges) && !context.is_correct_paxos()
     }
 
@@ -152,7 +154,7 @@ impl ViewOptions {
     }
 
     /// Makes `concept` visible.
-    pub fn reveal_concept(&mut self, concept: HideableConcept) {
+    pub(crate) fn reveal_concept(&mut self, concept: HideableConcept) {
         self.visible.insert(ViewItem::Concept(concept));
     }
 
@@ -165,7 +167,7 @@ impl ViewOptions {
     }
 
     /// If `process` is displayed without `field`, shows that field for its whole group.
-    pub fn reveal_field(&mut self, process: ProcessId, field: ProcessField) {
+    pub(crate) fn reveal_field(&mut self, process: ProcessId, field: ProcessField) {
         let is_missing = self.shows_process(process) && !self.shows_field(process, field);
         if is_missing && let Some(group) = ProcessGroup::of_process(process) {
             self.extend_visible_fields_to_group(group);
@@ -174,7 +176,7 @@ impl ViewOptions {
     }
 
     /// If `process` is hidden, shows its whole group with every field that any member shows.
-    pub fn reveal_group_if_hidden(&mut self, process: ProcessId) {
+    pub(crate) fn reveal_group_if_hidden(&mut self, process: ProcessId) {
         if !self.shows_process(process)
             && let Some(group) = ProcessGroup::of_process(process)
         {
@@ -193,7 +195,7 @@ impl ViewOptions {
     }
 
     /// Makes the processes and the kind of message of `action` visible.
-    pub fn reveal_participants(&mut self, action: &Action) {
+    pub(crate) fn reveal_participants(&mut self, action: &Action) {
         for process in action.involved_processes() {
             self.reveal_process(process);
         }
@@ -203,7 +205,7 @@ impl ViewOptions {
     }
 
     /// Makes all messages and all items of the default view visible.
-    pub fn reveal_everything(&mut self) {
+    pub(crate) fn reveal_everything(&mut self) {
         self.visible.extend(ViewItem::default_view_items());
         self.hidden_messages.clear();
     }

@@ -65,7 +65,7 @@ impl SafetyStatus {
     }
 
     /// Returns the verdict in two lengths: [`Self::label`], and a short form for a narrow header.
-    pub fn wordings(self, view: &ViewOptions) -> [String; 2] {
+    pub(crate) fn wordings(self, view: &ViewOptions) -> [String; 2] {
         let short = match self {
             Self::Holds => "safe",
             Self::AgreementViolated(_) => "SAFETY VIOLATION",

@@ -30,7 +30,7 @@ impl<K: Ord, V> SharedMap<K, V> {
 
     /// Returns the keys that were added, removed or given another value since `earlier`. This is
     /// fast for a modified clone, because shared memory is not compared.
-    pub fn keys_changed_since<'a>(&'a self, earlier: &'a Self) -> impl Iterator<Item = &'a K>
+    pub(crate) fn keys_changed_since<'a>(&'a self, earlier: &'a Self) -> impl Iterator<Item = &'a K>
     where
         V: PartialEq,
     {

@@ -102,7 +102,7 @@ pub enum Op {
 
 impl Op {
     /// Returns `put k1 <value>`, for callers that don't care about the key.
-    pub fn put_to_default_key(value: String) -> Self {
+    pub(crate) fn put_to_default_key(value: String) -> Self {
         let key = "k1".to_owned();
         Self::Put { key, value }
     }

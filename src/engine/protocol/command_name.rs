@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 const MAX_BYTES: usize = 14;
 
 /// The names of the [operations](super::Op). A command can't have one of these as its name.
-pub const OPERATION_NAMES: [&str; 6] = ["put", "get", "append", "buy", "noop", "reconfigure"];
+pub(crate) const OPERATION_NAMES: [&str; 6] =
+    ["put", "get", "append", "buy", "noop", "reconfigure"];
 
 /// The words that have a meaning in a lesson's assertion or in a query to the model checker.
 const KEYWORDS: [&str; 7] = ["none", "nothing", "null", "nil", "accepted", "and", "has"];

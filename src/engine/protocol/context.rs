@@ -56,13 +56,12 @@ impl ProtocolContext {
 
     /// Makes new commands take `names`, in order, before the letters `A`, `B`, …
     #[must_use]
-    pub fn with_preferred_names(self, names: &[CommandName]) -> Self {
+    pub(crate) fn with_preferred_names(self, names: &[CommandName]) -> Self {
         let preferred_names = names.into();
         Self { preferred_names, ..self }
     }
 
-    /// Registers `command` under the first of the [unused names](Self::unused_names), and returns
-    /// its id.
+    /// Registers `command` under the next unused name, such as `B`, and returns its id.
     pub fn add_command(&mut self, command: Command) -> CommandId {
         let letter = CommandName::letters(self.next_letter_index);
         let name = self.unused_names().next().unwrap_or(letter);
@@ -71,7 +70,7 @@ impl ProtocolContext {
 
     /// Returns the id of the command called `name`. If there is none, registers `put k1 <name>`
     /// under that name, as a command of the first client.
-    pub fn find_or_add_command(&mut self, name: CommandName) -> CommandId {
+    pub(crate) fn find_or_add_command(&mut self, name: CommandName) -> CommandId {
         if let Some(id) = self.command_named(name) {
             return id;
         }
@@ -96,7 +95,7 @@ impl ProtocolContext {
 
     /// Returns the default names of the next commands: the unused
     /// [preferred names](Self::with_preferred_names), and then the unused letters.
-    pub fn unused_names(&self) -> impl Iterator<Item = CommandName> {
+    pub(crate) fn unused_names(&self) -> impl Iterator<Item = CommandName> {
         let letters = (self.next_letter_index..).map(CommandName::letters);
         self.preferred_names
             .iter()
@@ -127,7 +126,7 @@ impl ProtocolContext {
 
     /// Returns `true` if a reconfiguration has been requested. Until then, every slot belongs to
     /// the initial configuration, so no process has to keep track of configurations.
-    pub const fn has_reconfiguration_request(&self) -> bool {
+    pub(crate) const fn has_reconfiguration_request(&self) -> bool {
         !self.reconfigurations.is_empty()
     }
 
@@ -157,8 +156,8 @@ impl ProtocolContext {
 
     /// Returns an empty tally of the quorum that `phase` needs in `configuration`.
     ///
-    /// The quorum is a majority unless an option sets another size, as in Flexible Paxos. For the
-    /// effect of injected bugs, see [`Self::quorum_subject_to_bugs`].
+    /// The quorum is a majority unless an option sets another size, as in Flexible Paxos. Injected
+    /// bugs have no effect on it, although they may make a leader wait for another quorum.
     pub fn quorum(&self, phase: Phase, configuration: Configuration) -> QuorumTally {
         let members = self.acceptors_of(configuration);
         let size = match phase {
@@ -208,7 +207,7 @@ impl ProtocolContext {
 impl ProtocolContext {
     /// Returns the quorum that a leader actually waits for, which a bug can make differ from
     /// [`Self::quorum`].
-    pub fn quorum_subject_to_bugs(
+    pub(crate) fn quorum_subject_to_bugs(
         &self,
         phase: Phase,
         configuration: Configuration,
@@ -227,7 +226,7 @@ impl ProtocolContext {
 
     /// Returns the ballot that a leader actually uses if it picks `ballot`. With
     /// [`Bug::NoTiebreak`], every ballot has the id of leader 0.
-    pub fn ballot_subject_to_bugs(&self, ballot: Ballot) -> Ballot {
+    pub(crate) fn ballot_subject_to_bugs(&self, ballot: Ballot) -> Ballot {
         if self.options.has_bug(Bug::NoTiebreak) {
             return Ballot { leader: LeaderId(0), ..ballot };
         }
@@ -311,7 +310,7 @@ impl Cluster {
     ///
     /// Lower slots may be garbage collected. Section 4.2 allows that once `f + 1` of `2f + 1`
     /// replicas have performed them. If there are only two replicas, both must have.
-    pub fn majority_slot_out(&self, slot_outs: impl Iterator<Item = Slot>) -> Slot {
+    pub(crate) fn majority_slot_out(&self, slot_outs: impl Iterator<Item = Slot>) -> Slot {
         let mut slot_outs: Vec<Slot> = slot_outs.collect();
         slot_outs.sort_unstable();
         let slowest_of_majority = slot_outs.iter().nth_back(usize::from(self.replicas) / 2);

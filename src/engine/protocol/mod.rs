@@ -82,7 +82,7 @@ pub use ballot::{Ballot, PValue, Slot, pmax};
 pub use bug::{Bug, BugGroup};
 pub use collections::{SharedList, SharedMap, SharedSet};
 pub use command::{Command, CommandId, KeyValueStore, Op, OpResult};
-pub use command_name::{CommandName, InvalidCommandName, OPERATION_NAMES};
+pub use command_name::{CommandName, InvalidCommandName};
 pub use configuration::Configuration;
 pub use context::{Cluster, Phase, ProtocolContext};
 pub use decisions::Decisions;
@@ -106,3 +106,5 @@ pub use roles::leader::Leader;
 pub use roles::replica::Replica;
 pub use roles::scout::Scout;
 pub use stable_field::StableField;
+
+pub(crate) use command_name::OPERATION_NAMES;

@@ -112,7 +112,7 @@ impl ProtocolOptions {
 
     /// Returns `true` if a bug is enabled, or a field that Paxos needs is missing from stable
     /// storage.
-    pub fn has_bug_or_unsafe_storage(&self) -> bool {
+    pub(crate) fn has_bug_or_unsafe_storage(&self) -> bool {
         !self.bugs.is_empty() || self.missing_stable_fields().next().is_some()
     }
 
@@ -123,7 +123,7 @@ impl ProtocolOptions {
     }
 
     /// Returns the fields that correct Paxos keeps in stable storage, but [`Self::stable`] lacks.
-    pub fn missing_stable_fields(&self) -> impl Iterator<Item = StableField> {
+    pub(crate) fn missing_stable_fields(&self) -> impl Iterator<Item = StableField> {
         StableField::STORED_BY_DEFAULT.into_iter().filter(|field| !self.stable.contains(field))
     }
 }

@@ -92,13 +92,13 @@ impl QuorumTally {
 
     /// Like [`Self::with_replies`], with the members for which `has_replied` returns `true`.
     #[must_use]
-    pub fn with_replies_where(self, has_replied: impl Fn(AcceptorId) -> bool) -> Self {
+    pub(crate) fn with_replies_where(self, has_replied: impl Fn(AcceptorId) -> bool) -> Self {
         self.with_replies(self.members.filter(has_replied))
     }
 
     /// Returns the tally after all members but `waitfor` have replied.
     #[must_use]
-    pub const fn with_replies_from_all_except(self, waitfor: AcceptorSet) -> Self {
+    pub(crate) const fn with_replies_from_all_except(self, waitfor: AcceptorSet) -> Self {
         self.with_replies(AcceptorSet(!waitfor.0))
     }
 
@@ -113,7 +113,7 @@ impl QuorumTally {
     }
 
     /// Returns how many members need not reply: 2 if the quorum is 3 of 5.
-    pub const fn spare_member_count(self) -> usize {
+    pub(crate) const fn spare_member_count(self) -> usize {
         self.members.count().saturating_sub(self.size)
     }
 
@@ -139,12 +139,12 @@ impl QuorumTally {
     }
 
     /// Returns `true` if the quorum size is a bare majority of the members, such as 3 of 5.
-    pub const fn needs_bare_majority(self) -> bool {
+    pub(crate) const fn needs_bare_majority(self) -> bool {
         self.size == Self::majority(self.members).size
     }
 
     /// Returns the word for this quorum in a sentence: "majority" if it is one, or else "quorum".
-    pub const fn noun(self) -> &'static str {
+    pub(crate) const fn noun(self) -> &'static str {
         if self.needs_bare_majority() { "majority" } else { "quorum" }
     }
 }

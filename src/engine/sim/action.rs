@@ -94,7 +94,7 @@ pub enum ActionClass<'a> {
 
 impl Action {
     /// Returns the bug that this action switches on, if any.
-    pub const fn injected_bug(&self) -> Option<Bug> {
+    pub(crate) const fn injected_bug(&self) -> Option<Bug> {
         let Self::SetOption(OptionChange::Bugs(SetChange::Add(bug))) = self else {
             return None;
         };

@@ -20,7 +20,7 @@ pub fn process_fields(world: &World, process: ProcessId) -> Vec<(ProcessField, F
 
 /// Returns the same fields as [`process_fields`], but cuts each list to its last `max_entries`
 /// entries. The cost depends on `max_entries`, not on the length of the lists.
-pub fn recent_process_fields(
+pub(crate) fn recent_process_fields(
     world: &World,
     process: ProcessId,
     max_entries: usize,
@@ -234,7 +234,7 @@ pub enum FieldValue {
     KeyValue(String, String),
     /// The elements of a sequence, a set or a map, in the collection's own order.
     List {
-        /// How many elements [`recent_process_fields`] cut from the front.
+        /// How many elements are left out at the front. [`process_fields`] leaves out none.
         omitted: usize,
         /// The remaining elements.
         entries: Vec<Self>,

@@ -38,18 +38,15 @@ pub use diagnosis::{AwaitedReply, WaitCause, WaitForReply};
 pub use fields::{FieldValue, ProcessField, process_fields};
 pub use history::History;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};
-pub(crate) use invariants::{violates_agreement, violates_agreement_in};
 pub use machine::Machine;
 pub use network::{Envelope, Network};
 pub use notation::{BallotNum, Detail, Notation, ParseNameError};
 pub use partition::{Partition, PartitionGroups};
-pub(crate) use predicate::message_tokens;
 pub use predicate::{
     AskedVotes, HighestPValues, LastVotes, MessagePattern, Pattern, Predicate, PredicateArg,
     PredicateSignature,
 };
 pub use preemption::{CannotPreempt, plan_preemption};
-pub(crate) use preemption::{in_order_to_ask, pick_rival};
 pub use process::{Event, Process, ProcessRef};
 pub use progress::{NewCommandBlocker, Progress, Repair};
 pub use setup::{
@@ -61,12 +58,15 @@ pub use timed::{
     ParseTimingError, Simulation, TimingSetting, TimingSettings,
 };
 pub use when_idle::{CommandSubmissionMode, ElectionReason, next_client_request};
-pub(crate) use when_idle::{action_when_nothing_is_deliverable, election_step_if_leaderless};
-pub(crate) use world::MAX_ROUND;
 pub use world::{AcceptorStatus, MembershipChange, NotEnabled, World};
 
 // Public only for the application and its tests.
 #[doc(hidden)]
-pub use fields::recent_process_fields;
-#[doc(hidden)]
 pub use timed::{PlotQuantity, TimeAxisMark};
+
+pub(crate) use fields::recent_process_fields;
+pub(crate) use invariants::{violates_agreement, violates_agreement_in};
+pub(crate) use predicate::message_tokens;
+pub(crate) use preemption::{in_order_to_ask, pick_rival};
+pub(crate) use when_idle::{action_when_nothing_is_deliverable, election_step_if_leaderless};
+pub(crate) use world::MAX_ROUND;

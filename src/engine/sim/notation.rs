@@ -30,6 +30,7 @@ pub enum Detail {
 
 impl Detail {
     /// The levels that are used on screen, longest first.
+    #[doc(hidden)]
     pub const ON_SCREEN: [Self; 3] = [Self::Full, Self::Compact, Self::Minimal];
 }
 
@@ -38,8 +39,7 @@ impl Detail {
 pub struct Notation {
     /// How much to write.
     pub detail: Detail,
-    /// Whether to surround each command's name with invisible [marks](Self::COMMAND_MARKS) that
-    /// tell the screen to color it.
+    /// Whether to surround each command's name with invisible marks that tell the screen to color it.
     pub colors_command_names: bool,
 }
 
@@ -47,14 +47,15 @@ impl Notation {
     /// The invisible characters (*marks*) that precede a command's name, so that a widget can color
     /// the command `A` but not the article "A". Successive commands cycle through the four marks,
     /// and each mark stands for a color.
-    pub const COMMAND_MARKS: [char; 4] = ['\u{2061}', '\u{2062}', '\u{2063}', '\u{2064}'];
+    pub(crate) const COMMAND_MARKS: [char; 4] = ['\u{2061}', '\u{2062}', '\u{2063}', '\u{2064}'];
     /// The invisible character after a marked name.
-    pub const END_MARK: char = '\u{2060}';
+    pub(crate) const END_MARK: char = '\u{2060}';
 
     /// The notation of the action language, which `Display` uses.
     pub const EXACT: Self = Self { detail: Detail::Exact, colors_command_names: false };
 
     /// Returns `true` for the characters around a marked name.
+    #[doc(hidden)]
     pub fn is_mark(char: char) -> bool {
         char == Self::END_MARK || Self::COMMAND_MARKS.contains(&char)
     }
@@ -86,6 +87,7 @@ impl Notation {
 
     /// Like [`Self::message`], but lists up to `max_pvalues` pvalues. If the message has more, only
     /// their number is written.
+    #[doc(hidden)]
     pub fn message_with_max_pvalues(self, message: &Message, max_pvalues: usize) -> String {
         let kind = message.kind();
         let mut arguments = self.arguments(message, max_pvalues);
@@ -105,7 +107,7 @@ impl Notation {
 
     /// Like [`Self::message`], but shortens each pvalue of a `p1b` to its command: `p1b(0.1,…A)`.
     /// Three or more pvalues are only counted.
-    pub fn message_with_short_pvalues(self, message: &Message) -> String {
+    pub(crate) fn message_with_short_pvalues(self, message: &Message) -> String {
         match message {
             Message::P1b { accepted, gc_slot, .. } if (1..=2).contains(&accepted.len()) => {
                 let shorten = |pvalue: &PValue| format!("…{}", self.command(pvalue.command));
@@ -120,7 +122,7 @@ impl Notation {
 
     /// Writes `message` and the similar messages for `other_slots` as a single *bundle*, such as
     /// `p2a(0.1) slots 1–3, 5`, or `p2a(0.1,1–3,5)` with [`Detail::Minimal`].
-    pub fn bundle(self, message: &Message, other_slots: &[Slot]) -> String {
+    pub(crate) fn bundle(self, message: &Message, other_slots: &[Slot]) -> String {
         let mut slots = other_slots.to_vec();
         slots.extend(message.slot());
         slots.sort_unstable();

@@ -70,7 +70,7 @@ impl Partition {
     }
 
     /// Returns `true` if this partition cuts every link that `other` cuts.
-    pub fn cuts_all_links_of(&self, other: &Self) -> bool {
+    pub(crate) fn cuts_all_links_of(&self, other: &Self) -> bool {
         other.cut_links.is_subset(&self.cut_links)
     }
 
@@ -128,7 +128,7 @@ impl Partition {
 
     /// Returns the groups, largest first. The result is empty if a link is cut in only one
     /// direction, or if no single grouping describes the cuts, as with `L0 | A0, L1 | A2`.
-    pub fn groups_by_size(&self) -> PartitionGroups {
+    pub(crate) fn groups_by_size(&self) -> PartitionGroups {
         let ([groups], []) = (&self.two_way_cuts()[..], &self.one_way_cuts()[..]) else {
             return Vec::new();
         };

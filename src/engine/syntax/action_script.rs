@@ -50,7 +50,7 @@ pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionErr
 ///
 /// Also fails if `propose` would create a command `a` while `A` exists, which is probably a typo.
 /// Actions read from a file are not checked for this, so that a saved run always loads.
-pub fn parse_actions_rejecting_typos(
+pub(crate) fn parse_actions_rejecting_typos(
     text: &str,
     world: &World,
 ) -> Result<Vec<Action>, ActionError> {

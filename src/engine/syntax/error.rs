@@ -123,7 +123,7 @@ pub(crate) fn quote_user_input(text: &str) -> String {
 /// Returns `true` for control characters, invisible characters and bidirectional overrides.
 ///
 /// The zero-width joiner and non-joiner are allowed, because Persian and emoji need them.
-pub fn is_unprintable(char: char) -> bool {
+pub(crate) fn is_unprintable(char: char) -> bool {
     let is_invisible = matches!(
         char,
         '\u{ad}' | '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}'
@@ -134,7 +134,7 @@ pub fn is_unprintable(char: char) -> bool {
 }
 
 /// Replaces each unprintable character with its `\u{…}` escape.
-pub fn escape_unprintable(text: &str) -> String {
+pub(crate) fn escape_unprintable(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for char in text.chars() {
         if is_unprintable(char) {
@@ -153,7 +153,10 @@ pub(super) fn format_alternatives<'a>(names: impl IntoIterator<Item = &'a str>) 
 
 /// Returns the end of an "unknown name" message: "; did you mean …?" if one of `names` is close to
 /// `typed`, or else a list of all `names`.
-pub fn suggestion_suffix<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
+pub(crate) fn suggestion_suffix<'a>(
+    typed: &str,
+    names: impl IntoIterator<Item = &'a str>,
+) -> String {
     let names: Vec<&str> = names.into_iter().collect();
     match did_you_mean(typed, names.iter().copied()) {
         Some(closest) => format!("; did you mean `{closest}`?"),
@@ -188,7 +191,7 @@ impl TextPosition {
     }
 
     /// Returns the byte offset of this position in `text`, or its length if `text` ends earlier.
-    pub fn byte_offset_in(self, text: &str) -> usize {
+    pub(crate) fn byte_offset_in(self, text: &str) -> usize {
         let earlier_lines = text.split_inclusive('\n').take(self.line.saturating_sub(1));
         let start: usize = earlier_lines.map(str::len).sum();
         let earlier_chars = text[start..].chars().take(self.column.saturating_sub(1));
@@ -212,7 +215,10 @@ const MIN_PREFIX_LEN: usize = 3;
 ///
 /// This is the closest name by edit distance, allowing one edit for every three typed characters
 /// (and at least one). If no name is that close, it is the first name that starts with `typed`.
-pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+pub(crate) fn did_you_mean<'a>(
+    typed: &str,
+    names: impl IntoIterator<Item = &'a str>,
+) -> Option<&'a str> {
     let typed = lowercase_and_truncate(typed);
     let names: Vec<&str> = names.into_iter().collect();
     let max_edits = (typed.chars().count() / 3).max(1);

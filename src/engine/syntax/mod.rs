@@ -24,21 +24,21 @@ mod scenario;
 pub use action::{format_action, parse_action};
 pub use action_script::{format_steps, parse_actions};
 pub use error::{ActionError, FileError, TextPosition};
-pub(crate) use error::{quote_user_input, unknown_name_message};
 pub use message_description::format_message;
 pub use predicate::format_predicate;
 pub use reach::parse_reach;
 pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
-pub(crate) use ron_file::{PathSegment, root_struct_name};
-pub(crate) use scenario::check_cluster_setup;
-pub use scenario::{Branch, Caption, RunPosition, Scenario, TimedLine, format_cluster_and_options};
+pub use scenario::{Branch, Caption, RunPosition, Scenario, TimedLine};
 
 // Public only for the application and its tests.
 #[doc(hidden)]
-pub use action_script::parse_actions_rejecting_typos;
-#[doc(hidden)]
-pub use error::{did_you_mean, escape_unprintable, is_unprintable, suggestion_suffix};
-#[doc(hidden)]
-pub use reach::{example_reach_query, resembles_reach_query};
-#[doc(hidden)]
 pub use scenario::{Autosave, SavedExperiment, SavedFrame};
+
+pub(crate) use action_script::parse_actions_rejecting_typos;
+pub(crate) use error::{
+    did_you_mean, escape_unprintable, is_unprintable, quote_user_input, suggestion_suffix,
+    unknown_name_message,
+};
+pub(crate) use reach::{example_reach_query, resembles_reach_query};
+pub(crate) use ron_file::{PathSegment, root_struct_name};
+pub(crate) use scenario::{check_cluster_setup, format_cluster_and_options};

@@ -109,7 +109,7 @@ fn reject_likely_typos(votes: &LastVotes<Ballot>, state: &State) -> Result<(), A
 }
 
 /// Returns `true` if `text` begins with `reach` and an acceptor, or with an acceptor and its vote.
-pub fn resembles_reach_query(text: &str) -> bool {
+pub(crate) fn resembles_reach_query(text: &str) -> bool {
     let is_vote = |word| means_no_vote(word) || parse_ballot(word).is_ok();
     split_into_words(text).next_tuple().is_some_and(|(first, second)| {
         first.eq_ignore_ascii_case("reach") && is_acceptor(second)
@@ -118,7 +118,7 @@ pub fn resembles_reach_query(text: &str) -> bool {
 }
 
 /// Returns an example that is valid in `cluster`, such as `reach A0 1.0 A, A1 2.1 B, A2 3.0 A`.
-pub fn example_reach_query(cluster: Cluster) -> String {
+pub(crate) fn example_reach_query(cluster: Cluster) -> String {
     let parts = (0..cluster.acceptors.min(3)).map(|index| {
         let (round, leader) = (index + 1, index % cluster.leaders);
         let command = ["A", "B"][usize::from(index % 2)];

@@ -209,6 +209,7 @@ impl Scenario {
     /// # Errors
     ///
     /// Returns a [`FileError`] if the part that is read is malformed.
+    #[doc(hidden)]
     pub fn parse_summary_fields(file: &str, text: &str) -> Result<Self, FileError> {
         // RON can't stop in the middle of a struct, so the text is cut instead.
         let long_lists = ["\n    actions: [", "\n    branches: ["];
@@ -361,7 +362,7 @@ impl Serialize for Cluster {
 
 /// Formats the cluster and options of `setup` on one line, as they would be written in a file.
 #[expect(clippy::expect_used, clippy::missing_panics_doc, reason = "serialization cannot fail")]
-pub fn format_cluster_and_options(setup: &Setup) -> String {
+pub(crate) fn format_cluster_and_options(setup: &Setup) -> String {
     let one_line = PrettyConfig::new().depth_limit(0);
     let cluster = ron_options()
         .to_string_pretty(&setup.cluster, one_line)
@@ -416,7 +417,7 @@ pub struct TimedLine {
 
 impl TimedLine {
     /// The word that a timed line begins with.
-    pub const PREFIX: &str = "at ";
+    pub(crate) const PREFIX: &str = "at ";
 }
 
 impl FromStr for TimedLine {

@@ -39,7 +39,7 @@ impl RunTree {
 
     /// Returns the step that sets the branch that ends at `end` apart: the first change after its
     /// last fork, or else the first step after that fork. Returns `None` if the tree has no steps.
-    pub fn distinguishing_step(&self, end: NodeId) -> Option<&Step> {
+    pub(crate) fn distinguishing_step(&self, end: NodeId) -> Option<&Step> {
         let is_own = |&node: &NodeId| node != ROOT && self.nodes.children(node).len() < 2;
         let own_nodes: Vec<_> = self.nodes.ancestors(end).take_while(is_own).collect();
         let starts_change =
@@ -116,12 +116,12 @@ impl RunTree {
     }
 
     /// Returns `true` if a change has been undone anywhere ahead, so that a replay leaves it out.
-    pub const fn has_undone_change(&self) -> bool {
+    pub(crate) const fn has_undone_change(&self) -> bool {
         self.undone_change.is_some()
     }
 
     /// Returns the nodes that have a caption, and all their ancestors.
-    pub fn nodes_up_to_captions(&self) -> impl Iterator<Item = NodeId> {
+    pub(crate) fn nodes_up_to_captions(&self) -> impl Iterator<Item = NodeId> {
         self.captions.keys().flat_map(|&node| self.nodes.ancestors(node))
     }
 
@@ -151,7 +151,7 @@ impl RunTree {
 
     /// If the current state is inside a group, makes the rest of it a group of its own. Undo and
     /// redo then both stop here.
-    pub fn split_undo_group(&mut self) {
+    pub(crate) fn split_undo_group(&mut self) {
         for child in self.nodes.children(self.current_node_id()).to_vec() {
             if self.continues_undo_group(child) {
                 self.nodes[child].undo_position = UndoGroupPosition::First;
@@ -177,7 +177,7 @@ impl RunTree {
     }
 
     /// Returns `true` if the next step begins the change that was undone last.
-    pub fn is_before_undone_change(&self) -> bool {
+    pub(crate) fn is_before_undone_change(&self) -> bool {
         self.undone_change.is_some_and(|node| self.redo_node() == Some(node))
     }
 
@@ -191,6 +191,7 @@ impl RunTree {
     }
 
     /// Returns `true` if the step that leads to `node` is part of a group, even a group of one.
+    #[doc(hidden)]
     pub fn is_in_undo_group(&self, node: NodeId) -> bool {
         self.nodes[node].undo_position != UndoGroupPosition::Ungrouped
     }
@@ -213,7 +214,7 @@ impl RunTree {
     }
 
     /// Returns `true` if the step that leads to `node` is undone together with the step before it.
-    pub fn continues_undo_group(&self, node: NodeId) -> bool {
+    pub(crate) fn continues_undo_group(&self, node: NodeId) -> bool {
         self.nodes[node].undo_position == UndoGroupPosition::Continuation
     }
 }
@@ -224,7 +225,7 @@ impl RunTree {
     /// an undone change, the newest alternative that is no change.
     ///
     /// Returns `None` if there is no such step, or if the timing has been changed here.
-    pub fn node_to_replay(&self) -> Option<NodeId> {
+    pub(crate) fn node_to_replay(&self) -> Option<NodeId> {
         let next = self.redo_node()?;
         if Some(next) != self.undone_change {
             return Some(next).filter(|&next| self.has_current_timing(next));
@@ -236,7 +237,7 @@ impl RunTree {
 
     /// Takes the step that a replay or a redo would begin with, if its action is `action`. The step
     /// keeps its recorded time. Returns `false` if there is no such step.
-    pub fn replay_if_ahead(&mut self, action: &Action) -> bool {
+    pub(crate) fn replay_if_ahead(&mut self, action: &Action) -> bool {
         let mut candidates = self.node_to_replay().into_iter().chain(self.redo_node());
         let Some(node) = candidates.find(|&node| {
             self.action_at_node(node) == Some(action) && self.has_current_timing(node)
@@ -258,6 +259,7 @@ impl RunTree {
 
     /// Returns a copy whose current branch has only the steps that a replay would take.
     #[must_use]
+    #[doc(hidden)]
     pub fn with_only_replayed_steps_ahead(&self) -> Self {
         let mut run = self.clone();
         while let Some(next) = run.node_to_replay() {

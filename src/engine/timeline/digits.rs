@@ -54,7 +54,7 @@ impl Digits {
     }
 
     /// Returns the messages that the keys 1 to 9 deliver, with `None` for an unused key.
-    pub fn envelopes(&self) -> [Option<&Envelope>; 9] {
+    pub(crate) fn envelopes(&self) -> [Option<&Envelope>; 9] {
         self.envelopes.each_ref().map(Option::as_deref)
     }
 

@@ -39,4 +39,4 @@ pub use digits::{Bundle, Digits};
 #[doc(hidden)]
 pub use marks::{MarkKind, TimelineMark};
 #[doc(hidden)]
-pub use rows::{LabelRows, anchor_in_flight};
+pub use rows::anchor_in_flight;

@@ -30,7 +30,7 @@ const MAX_UNCROWDED_DIGITS: usize = 6;
 
 /// The row of each digit, and whether the messages are a crowd.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct LabelRows {
+pub(crate) struct LabelRows {
     /// The anchor and the row of each digit. `None` if the digit is unused, or if its anchor has no
     /// free row.
     places: [Option<(ProcessId, u8)>; 9],
@@ -39,12 +39,12 @@ pub struct LabelRows {
 
 impl LabelRows {
     /// Returns the row of `digit` (1 to 9), if it has one. Row 0 is the first to be filled.
-    pub fn of(&self, digit: u8) -> Option<u8> {
+    pub(crate) fn of(&self, digit: u8) -> Option<u8> {
         self.places[usize::from(digit) - 1].map(|(_, row)| row)
     }
 
     /// Returns `true` if there are too many messages in flight to show all their labels.
-    pub const fn is_crowded(&self) -> bool {
+    pub(crate) const fn is_crowded(&self) -> bool {
         self.is_crowded
     }
 

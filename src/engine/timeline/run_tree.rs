@@ -151,12 +151,12 @@ impl RunTree {
     }
 
     /// Returns a number that grows with every change to the tree, or to the position in it.
-    pub fn revision(&self) -> u64 {
+    pub(crate) fn revision(&self) -> u64 {
         self.nodes.revision() + self.edit_count
     }
 
     /// Like [`Self::revision`], but moving through the recorded steps doesn't count.
-    pub fn content_revision(&self) -> u64 {
+    pub(crate) fn content_revision(&self) -> u64 {
         self.step_count_in_all_branches() as u64 + self.edit_count
     }
 
@@ -167,7 +167,7 @@ impl RunTree {
 
     /// Advances along the current run of `other` up to step `until`, sharing its steps instead of
     /// recomputing them. Both runs must be identical up to this tree's current step.
-    pub fn copy_steps_from(&mut self, other: &Self, until: u32) {
+    pub(crate) fn copy_steps_from(&mut self, other: &Self, until: u32) {
         let end = other.nodes.ancestor_at(other.current_node_id(), until);
         for node in other.nodes.path_deeper_than(self.step_number(), end) {
             if let Some(step) = &other.nodes[node].step
@@ -262,18 +262,19 @@ impl RunTree {
     }
 
     /// Returns the digits, 1 to 9, that the user can press to deliver messages in flight.
+    #[doc(hidden)]
     pub fn digits(&self) -> &Digits {
         &self.nodes.current().message_queue.digits
     }
 
     /// Returns the row on screen of each message that has a [digit](Self::digits).
-    pub fn label_rows(&self) -> &LabelRows {
+    pub(crate) fn label_rows(&self) -> &LabelRows {
         &self.nodes.current().message_queue.rows
     }
 
     /// Gives new [digits](Self::digits), starting at 1, to the deliverable messages that satisfy
     /// `is_shown`. New steps from this state inherit the new digits.
-    pub fn reassign_digits(&mut self, is_shown: impl Fn(&Envelope) -> bool) {
+    pub(crate) fn reassign_digits(&mut self, is_shown: impl Fn(&Envelope) -> bool) {
         let mut queue = self.nodes.current().message_queue.clone();
         queue.reassign_digits(self.world(), is_shown);
         self.nodes.current_mut().message_queue = queue;
@@ -281,7 +282,7 @@ impl RunTree {
 
     /// Gives the free [digits](Self::digits) to the deliverable messages that have none. The other
     /// messages keep theirs.
-    pub fn assign_free_digits(&mut self) {
+    pub(crate) fn assign_free_digits(&mut self) {
         let mut queue = self.nodes.current().message_queue.clone();
         queue.assign_free_digits(self.world());
         self.nodes.current_mut().message_queue = queue;
@@ -289,7 +290,7 @@ impl RunTree {
 
     /// From the next step on, gives digits only to the messages that `view` shows, or with `None`
     /// to all. A hidden message would take a digit that a visible one has just given up.
-    pub fn limit_digits_to(&mut self, view: Option<&ViewOptions>) {
+    pub(crate) fn limit_digits_to(&mut self, view: Option<&ViewOptions>) {
         self.view_for_digits = view.cloned().map(Arc::new);
     }
 
@@ -414,7 +415,7 @@ impl RunTree {
     }
 
     /// Returns the node that [`Self::forward`] would move to.
-    pub fn redo_node(&self) -> Option<NodeId> {
+    pub(crate) fn redo_node(&self) -> Option<NodeId> {
         self.nodes.redo_child(self.current_node_id())
     }
 
@@ -425,6 +426,7 @@ impl RunTree {
 
     /// Returns the notable events of the current branch, such as elections and crashes, in order.
     /// This includes the steps ahead.
+    #[doc(hidden)]
     pub fn marks(&self) -> Vec<TimelineMark> {
         self.nodes[self.branch_end()].marks.iter().copied().collect()
     }
@@ -623,7 +625,7 @@ impl RunTree {
     }
 
     /// Returns `true` if timed mode is on, or if any step of the current branch is timed.
-    pub fn is_timed_anywhere(&self) -> bool {
+    pub(crate) fn is_timed_anywhere(&self) -> bool {
         let is_timed = |&node: &NodeId| self.time_at_node(node).is_some();
         self.clock().is_some() || self.nodes.current_branch().iter().any(is_timed)
     }

@@ -370,7 +370,7 @@ impl Takeover {
 ///
 /// The note may also list the forced proposals that the narration doesn't mention. They come last:
 /// the screen may cut off the end of the note, and it shows the leader's `proposals` anyway.
-pub fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
+pub(crate) fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     let takeover = Takeover::of(step);
     let ProcessId::Leader(id) = step.action.envelope()?.to else {
         return None;

@@ -129,7 +129,7 @@ impl Replica {
 
     /// Returns the first slot in which `command` was decided, if that is before `slot`. This is
     /// Figure 1's test `∃s : s < slot ∧ ⟨s, c⟩ ∈ decisions`.
-    pub fn earlier_slot_deciding(&self, slot: Slot, command: CommandId) -> Option<Slot> {
+    pub(crate) fn earlier_slot_deciding(&self, slot: Slot, command: CommandId) -> Option<Slot> {
         let first = self.decisions.first_slot_of(command)?;
         (first < slot).then_some(first)
     }

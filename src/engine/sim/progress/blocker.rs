@@ -92,7 +92,7 @@ impl NewCommandBlocker {
     }
 
     /// Returns `true` if only bad luck with the order or the loss of messages would cause a stall.
-    pub const fn is_matter_of_luck(&self) -> bool {
+    pub(crate) const fn is_matter_of_luck(&self) -> bool {
         matches!(self, Self::CompetingLeaders(..) | Self::LivenessRuleDisabled | Self::Loss(..100))
     }
 

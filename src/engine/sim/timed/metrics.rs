@@ -135,7 +135,7 @@ pub struct Measurement {
 
 impl Measurement {
     /// The name of [`Measurements::longest_gap`].
-    pub const LONGEST_GAP: &str = "Longest gap";
+    pub(crate) const LONGEST_GAP: &str = "Longest gap";
 }
 
 impl fmt::Display for Measurement {
@@ -197,6 +197,7 @@ impl Metrics {
     /// Throughput is averaged over the whole seconds that begin in `interval`. If no second begins
     /// there, the second that contains `interval` is used. Nothing is smoothed, so zero means that
     /// no command completed.
+    #[doc(hidden)]
     pub fn bar_height(&self, quantity: PlotQuantity, interval: Range<Duration>) -> f64 {
         match quantity {
             PlotQuantity::Throughput => {
@@ -215,6 +216,7 @@ impl Metrics {
     }
 
     /// Returns the faults, elections and changes of settings from `start` on, oldest first.
+    #[doc(hidden)]
     pub fn marks_since(
         &self,
         start: Duration,

@@ -188,7 +188,7 @@ impl World {
     }
 
     /// Returns `true` if any machine is slow.
-    pub fn has_slow_machine(&self) -> bool {
+    pub(crate) fn has_slow_machine(&self) -> bool {
         !self.slow_machines.is_empty()
     }
 

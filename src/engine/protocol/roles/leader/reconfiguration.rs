@@ -16,7 +16,7 @@ impl Leader {
     /// every leader whenever a reconfiguration command is created.
     ///
     /// All proposals so far must be for slots that this reconfiguration can't affect.
-    pub fn track_configurations(&mut self) {
+    pub(crate) fn track_configurations(&mut self) {
         if self.configurations.is_some() {
             return;
         }
@@ -51,7 +51,7 @@ impl Leader {
 
     /// Returns `true` if the leader lacks the command or the configuration of `slot`. It can learn
     /// the command from a `p1b`, but the configuration only from a replica's proposal.
-    pub fn needs_proposal_for(&self, ctx: &ProtocolContext, slot: Slot) -> bool {
+    pub(crate) fn needs_proposal_for(&self, ctx: &ProtocolContext, slot: Slot) -> bool {
         let known = self.configurations.as_ref();
         !self.proposals.contains_key(&slot)
             || known.is_some_and(|known| known.configuration_of(ctx, slot).is_none())
