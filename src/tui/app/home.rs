@@ -144,8 +144,8 @@ impl Home {
             (Move::Down | Move::Forward, item) => (item.neighbor(CycleDirection::Next), None),
             (Move::Confirm | Move::Step | Move::ClickerNext, item) => opening(item),
             (Move::Digit(digit), _) => opening(HomeItem::with_digit(digit).ok_or(unsupported)?),
-            (Move::Reset, item @ HomeItem::Sandbox) => (item, Some(AppCommand::NewSandbox)),
-            (Move::Reset, item @ HomeItem::Slides) => {
+            (Move::StartOver, item @ HomeItem::Sandbox) => (item, Some(AppCommand::NewSandbox)),
+            (Move::StartOver, item @ HomeItem::Slides) => {
                 (item, Some(AppCommand::OpenLessonAtStart(Arc::clone(library.slides()))))
             }
             _ => return Err(unsupported),
@@ -175,7 +175,7 @@ impl Home {
 
     pub(super) fn key_hints(&self, library: &ContentLibrary) -> Vec<KeyHint> {
         let slide = library.resume_page_number(library.slides());
-        let (open, reset) = match (self.selected_item, library.latest_resumable_run(), slide) {
+        let (open, start_over) = match (self.selected_item, library.latest_resumable_run(), slide) {
             (HomeItem::Sandbox, Some(run), _) => {
                 (format!("resume at step {}", run.step), Some("new run"))
             }
@@ -187,7 +187,7 @@ impl Home {
         let can_open =
             self.selected_item != HomeItem::SavedRuns || !library.saved_runs().is_empty();
         let mut hints = vec![KeyHint::labeled(Move::Confirm, open).available_if(can_open)];
-        hints.extend(reset.map(|label| KeyHint::labeled(Move::Reset, label)));
+        hints.extend(start_over.map(|label| KeyHint::labeled(Move::StartOver, label)));
         hints.push(KeyHint::new(Move::Up));
         hints.extend([Menu::Faq, Menu::Help].map(KeyHint::new));
         hints

@@ -2,7 +2,7 @@
 //!
 //! The caller reports key presses ([`App::handle_key`]) and elapsed time ([`App::tick`]), and
 //! performs the returned [`Effect`]s. Every key and click becomes an [`AppCommand`], and
-//! `App::update` in `state.rs` shows what each one does. A [`Move`], such as Space or a reset,
+//! `App::update` in `state.rs` shows what each one does. A [`Move`], such as Space or `z`,
 //! depends on the screen, so `update` passes it on to the [`Session`], which is the open run.
 //!
 //! | Module | Holds |

@@ -22,7 +22,7 @@ use super::key_bar::session_key_hints;
 use super::library::{ContentLibrary, SaveData};
 use super::notice::Notice;
 use super::overlay::lists::{
-    delete_run_picker, replace_file_picker, saved_run_picker, start_over_picker,
+    delete_run_picker, erase_lesson_work_picker, replace_file_picker, saved_run_picker,
 };
 use super::overlay::{HelpScreen, Overlay, OverlayHost, SearchResult, menus};
 use super::panel::{PanelFit, PanelSize, PanelState, PanelTab};
@@ -328,7 +328,7 @@ impl App {
 impl App {
     /// Runs `command` if it is available, whether it came from a key, a click or an overlay. A
     /// command that has a notice or an effect returns it. For the commands that move through a run
-    /// or a lesson (step, back, reset and so on), see `handle_move` in `free_play/navigation.rs`
+    /// or a lesson (step, back, start over and so on), see `handle_move` in `free_play/navigation.rs`
     /// and in `guide/state.rs`.
     #[allow(clippy::enum_glob_use, reason = "it keeps most commands to one line")]
     fn update(&mut self, command: AppCommand) -> UpdateResult {
@@ -379,7 +379,7 @@ impl App {
             NextLesson(next) => return open::resumed_lesson(workspace, &next, Workspace::replace),
             OpenLessonAtStart(lesson) => return open::lesson_at_start(workspace, &lesson),
             OpenFaqEntry(lesson, page) => return open::faq_entry(workspace, &lesson, page),
-            StartOver => workspace.session_mut()?.start_lesson_over(),
+            EraseLessonWork => workspace.session_mut()?.erase_lesson_work(),
 
             SaveAs { name, may_replace } => {
                 return save_as::request_write(workspace, &name, may_replace);
@@ -390,7 +390,7 @@ impl App {
             Open(menu) => self.open_menu(menu)?,
             OpenHelp(page) => self.overlays.open(HelpScreen::new(page)),
             ChangeFileName(name) => self.overlays.open(menus::file_name_prompt(&name, workspace)?),
-            AskToStartOver => self.overlays.open(start_over_picker()),
+            AskToEraseLessonWork => self.overlays.open(erase_lesson_work_picker()),
             AskToDeleteRun(stem) => self.ask_to_delete_run(&stem),
             ReturnToSavedRuns => self.return_to_saved_runs()?,
             AskReachQuestion(question) => return self.ask_reach_question(&question),

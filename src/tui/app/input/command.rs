@@ -82,9 +82,9 @@ pub enum AppCommand {
     /// Close the lesson, and open this one.
     NextLesson(Arc<Lesson>),
     /// Ask whether to erase the student's work in the open lesson.
-    AskToStartOver,
+    AskToEraseLessonWork,
     /// Erase the student's work in the open lesson, and go to its start.
-    StartOver,
+    EraseLessonWork,
     /// Open one page of a lesson (from 1) on its own, as an FAQ entry.
     OpenFaqEntry(Arc<Lesson>, usize),
     /// Open the saved run with this file stem.
@@ -157,7 +157,7 @@ pub enum Move {
     /// Go to the last step or page.
     Last,
     /// Start a new run, rewind a prepared run, or start the page over.
-    Reset,
+    StartOver,
     /// Show the next hint of a task.
     Hint,
 }

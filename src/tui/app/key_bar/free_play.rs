@@ -36,7 +36,7 @@ fn navigation_hints(play: &FreePlay) -> Vec<KeyHint> {
     }
     let has_next = play.next_action().is_some();
     let step = if play.run().is_full() && play.run().steps_ahead() == 0 {
-        KeyHint::labeled(Move::Reset, "new run")
+        KeyHint::labeled(Move::StartOver, "new run")
     } else {
         KeyHint::new(Move::Step).available_if(has_next)
     };
@@ -76,7 +76,7 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
         hints.extend((!play.is_playing()).then(|| KeyHint::new(AppCommand::Autoplay)));
         hints.push(KeyHint::new(AppCommand::Timed));
     }
-    hints.push(KeyHint::labeled(Move::Reset, "start over"));
+    hints.push(KeyHint::labeled(Move::StartOver, "start over"));
     let menus =
         [Menu::Submit, Menu::Options, Menu::Caption, Menu::Save, Menu::Jump, Menu::CommandLine];
     hints.extend(menus.map(KeyHint::new));

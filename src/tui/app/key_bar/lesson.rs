@@ -102,7 +102,7 @@ fn result_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     };
     hints.extend([
         KeyHint::for_digit_range(count.min(9), "revisit"),
-        KeyHint::labeled(Move::Reset, "start over"),
+        KeyHint::labeled(Move::StartOver, "start over"),
         KeyHint::new(Move::Up),
         back_hint(guide),
     ]);
@@ -147,7 +147,7 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     if page_down_reveals && guide.has_hint_left() {
         hints.push(reveal(Move::ClickerNext));
     }
-    hints.push(KeyHint::new(Move::Reset).available_if(guide.has_steps_in_task()));
+    hints.push(KeyHint::new(Move::StartOver).available_if(guide.has_steps_in_task()));
     hints.push(KeyHint::new(Move::Up).available_if(can_deliver));
     hints.extend(link_cuts);
     hints

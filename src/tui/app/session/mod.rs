@@ -519,9 +519,9 @@ impl Session {
     }
 
     /// Erases the student's work in the lesson, and goes to its start.
-    pub(super) fn start_lesson_over(&mut self) {
+    pub(super) fn erase_lesson_work(&mut self) {
         if let Mode::Guided(guide) = &mut self.mode {
-            guide.start_over();
+            guide.erase_work();
             self.selector.deselect();
         }
     }

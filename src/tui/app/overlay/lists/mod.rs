@@ -120,11 +120,11 @@ pub(crate) fn delete_run_picker(run: &SavedRun) -> Picker {
 }
 
 /// Returns the question whether to erase the work in the open lesson.
-pub(crate) fn start_over_picker() -> Picker {
+pub(crate) fn erase_lesson_work_picker() -> Picker {
     confirmation_picker(
         "Erase the answers and solutions in this lesson, and start over?",
         ("No, keep them", AppCommand::Cancel),
-        ("Yes, erase them", AppCommand::StartOver),
+        ("Yes, erase them", AppCommand::EraseLessonWork),
     )
 }
 

@@ -29,7 +29,7 @@ pub(crate) fn command_for_move(
             Some(AppCommand::Quit)
         }
         // Rewinding a run that is full would make no room for new steps.
-        Move::Reset if !play.is_prepared() || play.run().is_full() => Some(AppCommand::NewRun),
+        Move::StartOver if !play.is_prepared() || play.run().is_full() => Some(AppCommand::NewRun),
         _ => None,
     }
 }
@@ -72,7 +72,7 @@ fn make_move(play: &mut FreePlay, movement: Move) -> Result<Option<String>, Inpu
         Move::Last => return Err(play.last_step_notice()),
         Move::NextMilestone => return go_to_next_milestone(play),
         Move::PreviousMilestone => return go_to_previous_milestone(play),
-        Move::Reset => rewind_prepared_run(play),
+        Move::StartOver => rewind_prepared_run(play),
         Move::Digit(_) | Move::Up | Move::Down | Move::Hint => {
             return Err(InputError::Unsupported(movement.into()));
         }

@@ -252,7 +252,9 @@ impl Guide {
                 return Err(InputError::TaskIsFinished);
             }
             (Move::Digit(_), _) if self.choice_texts().is_empty() => Some(AppCommand::ShowDigits),
-            (Move::Reset, _) if frame.shows_student_result() => Some(AppCommand::AskToStartOver),
+            (Move::StartOver, _) if frame.shows_student_result() => {
+                Some(AppCommand::AskToEraseLessonWork)
+            }
             _ if self.is_closed_by(movement) => Some(AppCommand::Quit),
             _ => None,
         })
@@ -296,7 +298,7 @@ impl Guide {
             Move::Back | Move::ClickerBack => self.go_back(movement),
             Move::NextMilestone => self.advance_to(self.next_page_start()),
             Move::PreviousMilestone => self.go_to_start_of_page(self.previous_frame_index()?),
-            Move::Reset => self.start_page_over(),
+            Move::StartOver => self.start_page_over(),
             Move::First if self.frame_index == 0 => Err(InputError::AtFirstPage),
             Move::First => self.go_to_start_of_page(0),
             Move::Last if !self.has_next_page() => Err(InputError::AtLastPage),
@@ -538,7 +540,7 @@ impl Guide {
         // The other window has started the lesson over, so do the same. Staying on a frame that
         // reveals an answer would record in the fresh progress that the student has seen it.
         if own.has_work() && !saved.has_work() {
-            self.start_over();
+            self.erase_work();
             return true;
         }
         let adopted = LessonProgress {
@@ -555,7 +557,7 @@ impl Guide {
     }
 
     /// Erases the student's work, and goes to the first frame.
-    pub(crate) fn start_over(&mut self) {
+    pub(crate) fn erase_work(&mut self) {
         self.work.clear();
         self.wrong_picks.clear();
         (self.has_reached_end, self.came_from_result) = (false, false);
