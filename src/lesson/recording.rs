@@ -11,7 +11,7 @@ use super::format::{escape_markdown, strip_markdown};
 use crate::engine::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
 use crate::engine::sim::{Action, Step};
 use crate::engine::syntax::{format_cluster_and_options, format_steps};
-use crate::engine::timeline::{NodeId, RunTree};
+use crate::engine::timeline::{RunTree, TreeNodeId};
 use crate::engine::wording::truncate;
 
 const HEADER: &str = "\
@@ -72,7 +72,7 @@ impl Recording<'_> {
     }
 
     /// Returns the nodes of the run's tree at which the pages end, in order.
-    fn page_end_nodes(&self) -> Vec<NodeId> {
+    fn page_end_nodes(&self) -> Vec<TreeNodeId> {
         let mut nodes: Vec<_> = self.run.captioned_nodes().collect();
         // The captions' pages have passed these steps, so another page for one would run backward.
         let passed: BTreeSet<_> = self.run.nodes_up_to_captions().collect();
@@ -106,7 +106,7 @@ impl Recording<'_> {
     /// previous page.
     fn format_pages_ending_at(
         &self,
-        node: NodeId,
+        node: TreeNodeId,
         steps: &[&Step],
         previous_steps: &[&Step],
         titles: &mut BTreeSet<String>,
@@ -153,7 +153,7 @@ impl Recording<'_> {
     }
 
     /// Returns `true` if the next caption comes one step after `node`, and contains no question.
-    fn is_answered_by_next_caption(&self, node: NodeId) -> bool {
+    fn is_answered_by_next_caption(&self, node: TreeNodeId) -> bool {
         let next = self.run.captioned_nodes().skip_while(|&other| other != node).nth(1);
         next.filter(|&next| self.run.step_number_of(next) == self.run.step_number_of(node) + 1)
             .and_then(|next| self.run.caption_at_node(next))

@@ -13,7 +13,7 @@ use crate::engine::checker::{BreadthFirstSearch, Budget, SearchOutcome};
 use crate::engine::narration::{ViewOptions, describe_upcoming_action};
 use crate::engine::protocol::MessageKind;
 use crate::engine::sim::{Action, ActionKind, ClientRequest, Step};
-use crate::engine::timeline::{NodeId, RunTree};
+use crate::engine::timeline::{RunTree, TreeNodeId};
 
 /// Keeps the search for a suggestion short, because the student waits for it.
 const MAX_SUGGESTION_SEARCH_STEPS: usize = 180_000;
@@ -29,7 +29,7 @@ pub struct Task {
     /// Hints, to be revealed one at a time.
     pub hints: Vec<String>,
     spec: Box<TaskSpec>,
-    start: NodeId,
+    start: TreeNodeId,
     /// Kinds of messages that the page hides, and that the search for a solution therefore doesn't
     /// deliver.
     hidden_messages: BTreeSet<MessageKind>,

@@ -57,7 +57,7 @@ pub struct BreadthFirstSearch {
     /// The step that first reached each of those states.
     tree: SearchTree,
     /// The nodes from the root of `tree` to the one being expanded. No other states are in memory.
-    path: Vec<(NodeId, SearchNode)>,
+    path: Vec<(SearchNodeId, SearchNode)>,
     /// The actions still to try in the last node of `path`, in reverse order.
     untried_actions: Vec<Action>,
     outcome: Option<SearchOutcome>,
@@ -84,7 +84,7 @@ impl BreadthFirstSearch {
             goal_counts_messages,
             visited: FxHashSet::default(),
             tree: SearchTree::default(),
-            path: vec![(NodeId::ROOT, root)],
+            path: vec![(SearchNodeId::ROOT, root)],
             untried_actions: Vec::new(),
             outcome: is_already_reached.then(|| SearchOutcome::Found { actions: Vec::new() }),
         };
@@ -137,7 +137,7 @@ impl BreadthFirstSearch {
         self.visited.len()
     }
 
-    fn current_node_id(&self) -> NodeId {
+    fn current_node_id(&self) -> SearchNodeId {
         let (id, _) = self.path[self.path.len() - 1];
         id
     }
@@ -166,7 +166,7 @@ impl BreadthFirstSearch {
 
     /// Makes `path` end at `target`, by backing up to a common ancestor and replaying from there.
     /// Consecutive nodes tend to be close relatives, so this takes only a few steps on average.
-    fn replay_to_node(&mut self, mut target: NodeId) {
+    fn replay_to_node(&mut self, mut target: SearchNodeId) {
         let mut to_replay = Vec::new();
         while self.current_node_id() != target {
             // An ancestor always has a lower id, so climb from whichever node has the higher one.
@@ -287,15 +287,15 @@ fn is_about_messages_in_flight(leaf: &Predicate) -> bool {
 
 /// A node of a [`SearchTree`]. Nodes are ordered by when they were added.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-struct NodeId(usize);
+struct SearchNodeId(usize);
 
-impl NodeId {
+impl SearchNodeId {
     const ROOT: Self = Self(0);
 }
 
 #[derive(Debug)]
 struct Edge {
-    parent: NodeId,
+    parent: SearchNodeId,
     action_index: usize,
 }
 
@@ -311,28 +311,28 @@ struct SearchTree {
 }
 
 impl SearchTree {
-    fn add_child(&mut self, parent: NodeId, action: Action) {
+    fn add_child(&mut self, parent: SearchNodeId, action: Action) {
         let (action_index, _) = self.actions.insert_full(action);
         self.edges.push(Edge { parent, action_index });
     }
 
     /// Returns the oldest node that this method has not yet returned.
-    fn pop_unexpanded(&mut self) -> Option<NodeId> {
+    fn pop_unexpanded(&mut self) -> Option<SearchNodeId> {
         if self.expanded_count > self.edges.len() {
             return None;
         }
-        let node = NodeId(self.expanded_count);
+        let node = SearchNodeId(self.expanded_count);
         self.expanded_count += 1;
         Some(node)
     }
 
     /// Returns the parent of `node`, which must not be the root.
-    fn parent(&self, node: NodeId) -> NodeId {
+    fn parent(&self, node: SearchNodeId) -> SearchNodeId {
         self.edges[node.0 - 1].parent
     }
 
     /// Returns the action that leads to `node`, which must not be the root.
-    fn incoming_action(&self, node: NodeId) -> &Action {
+    fn incoming_action(&self, node: SearchNodeId) -> &Action {
         &self.actions[self.edges[node.0 - 1].action_index]
     }
 }

@@ -10,7 +10,7 @@
 
 use indexmap::IndexSet;
 
-use super::cursor_tree::{NodeId, ROOT};
+use super::cursor_tree::{ROOT, TreeNodeId};
 use super::run_tree::{RunTree, UndoGroupPosition};
 use crate::engine::sim::{Action, Step};
 
@@ -19,7 +19,7 @@ use crate::engine::sim::{Action, Step};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BranchInfo {
     /// The last node.
-    pub end: NodeId,
+    pub end: TreeNodeId,
     /// Index of the parent branch in [`RunTree::branches`]; 0 for the first branch.
     pub parent: usize,
     /// Number of steps shared with the parent branch.
@@ -39,11 +39,11 @@ impl RunTree {
 
     /// Returns the step that sets the branch that ends at `end` apart: the first change after its
     /// last fork, or else the first step after that fork. Returns `None` if the tree has no steps.
-    pub(crate) fn distinguishing_step(&self, end: NodeId) -> Option<&Step> {
-        let is_own = |&node: &NodeId| node != ROOT && self.nodes.children(node).len() < 2;
+    pub(crate) fn distinguishing_step(&self, end: TreeNodeId) -> Option<&Step> {
+        let is_own = |&node: &TreeNodeId| node != ROOT && self.nodes.children(node).len() < 2;
         let own_nodes: Vec<_> = self.nodes.ancestors(end).take_while(is_own).collect();
         let starts_change =
-            |node: &&NodeId| self.nodes[**node].undo_position == UndoGroupPosition::First;
+            |node: &&TreeNodeId| self.nodes[**node].undo_position == UndoGroupPosition::First;
         let node = own_nodes.iter().rfind(starts_change).or(own_nodes.last())?;
         self.nodes[*node].step.as_deref()
     }
@@ -59,12 +59,15 @@ impl RunTree {
         })
     }
 
-    fn first_child(&self, node: NodeId) -> Option<NodeId> {
+    fn first_child(&self, node: TreeNodeId) -> Option<TreeNodeId> {
         self.nodes.children(node).first().copied()
     }
 
     /// Lists the branches. `successor` picks the child that continues a node's branch.
-    fn split_into_branches(&self, successor: impl Fn(NodeId) -> Option<NodeId>) -> Vec<BranchInfo> {
+    fn split_into_branches(
+        &self,
+        successor: impl Fn(TreeNodeId) -> Option<TreeNodeId>,
+    ) -> Vec<BranchInfo> {
         let mut branches = Vec::new();
         let mut unvisited = vec![(ROOT, 0)];
         while let Some((start, parent)) = unvisited.pop() {
@@ -98,12 +101,12 @@ impl RunTree {
     }
 
     /// Returns the caption of the step that leads to `node`. The initial state can have one too.
-    pub fn caption_at_node(&self, node: NodeId) -> Option<&str> {
+    pub fn caption_at_node(&self, node: TreeNodeId) -> Option<&str> {
         self.captions.get(&node).map(String::as_str)
     }
 
     /// Replaces the caption of the step that leads to `node`. An empty `text` removes it.
-    pub fn set_caption(&mut self, node: NodeId, text: &str) {
+    pub fn set_caption(&mut self, node: TreeNodeId, text: &str) {
         if text == self.caption_at_node(node).unwrap_or_default() {
             return;
         }
@@ -121,13 +124,13 @@ impl RunTree {
     }
 
     /// Returns the nodes that have a caption, and all their ancestors.
-    pub(crate) fn nodes_up_to_captions(&self) -> impl Iterator<Item = NodeId> {
+    pub(crate) fn nodes_up_to_captions(&self) -> impl Iterator<Item = TreeNodeId> {
         self.captions.keys().flat_map(|&node| self.nodes.ancestors(node))
     }
 
     /// Returns the nodes that have a caption, on all branches. They are in the order in which the
     /// captions were added, except that an ancestor is moved ahead of its descendants.
-    pub fn captioned_nodes(&self) -> impl Iterator<Item = NodeId> {
+    pub fn captioned_nodes(&self) -> impl Iterator<Item = TreeNodeId> {
         let mut nodes = IndexSet::new();
         for &node in self.captions.keys() {
             let mut path: Vec<_> = self.nodes.ancestors(node).collect();
@@ -192,7 +195,7 @@ impl RunTree {
 
     /// Returns `true` if the step that leads to `node` is part of a group, even a group of one.
     #[doc(hidden)]
-    pub fn is_in_undo_group(&self, node: NodeId) -> bool {
+    pub fn is_in_undo_group(&self, node: TreeNodeId) -> bool {
         self.nodes[node].undo_position != UndoGroupPosition::Ungrouped
     }
 
@@ -207,14 +210,14 @@ impl RunTree {
     }
 
     /// Makes the step that leads to `node` the first of a group, unless it is part of one already.
-    pub(super) fn start_undo_group_at(&mut self, node: NodeId) {
+    pub(super) fn start_undo_group_at(&mut self, node: TreeNodeId) {
         if !self.is_in_undo_group(node) {
             self.nodes[node].undo_position = UndoGroupPosition::First;
         }
     }
 
     /// Returns `true` if the step that leads to `node` is undone together with the step before it.
-    pub(crate) fn continues_undo_group(&self, node: NodeId) -> bool {
+    pub(crate) fn continues_undo_group(&self, node: TreeNodeId) -> bool {
         self.nodes[node].undo_position == UndoGroupPosition::Continuation
     }
 }
@@ -225,7 +228,7 @@ impl RunTree {
     /// an undone change, the newest alternative that is no change.
     ///
     /// Returns `None` if there is no such step, or if the timing has been changed here.
-    pub(crate) fn node_to_replay(&self) -> Option<NodeId> {
+    pub(crate) fn node_to_replay(&self) -> Option<TreeNodeId> {
         let next = self.redo_node()?;
         if Some(next) != self.undone_change {
             return Some(next).filter(|&next| self.has_current_timing(next));

@@ -7,19 +7,19 @@ use imbl::Vector;
 
 /// Identifies a state in a [`RunTree`](super::RunTree). States reached later have higher ids.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct NodeId(usize);
+pub struct TreeNodeId(usize);
 
-pub(super) const ROOT: NodeId = NodeId(0);
+pub(super) const ROOT: TreeNodeId = TreeNodeId(0);
 
 #[derive(Clone, Debug)]
 struct Entry<T> {
     value: T,
     /// The root is its own parent.
-    parent: NodeId,
+    parent: TreeNodeId,
     /// In creation order.
-    children: Vec<NodeId>,
+    children: Vec<TreeNodeId>,
     /// The most recently visited child.
-    redo_child: Option<NodeId>,
+    redo_child: Option<TreeNodeId>,
     depth: u32,
 }
 
@@ -27,16 +27,16 @@ struct Entry<T> {
 #[derive(Clone, Debug)]
 pub(super) struct Tree<T: Clone> {
     entries: Vector<Entry<T>>,
-    cursor: NodeId,
+    cursor: TreeNodeId,
     /// The path that follows each `redo_child` from the root, indexed by depth. It passes through
     /// the cursor.
-    branch: Vec<NodeId>,
+    branch: Vec<TreeNodeId>,
     /// Counts the changes to the nodes, the cursor and the branch.
     revision: u64,
 }
 
 impl<T> Entry<T> {
-    fn leaf(value: T, parent: NodeId, depth: u32) -> Self {
+    fn leaf(value: T, parent: TreeNodeId, depth: u32) -> Self {
         Self { value, parent, children: Vec::new(), redo_child: None, depth }
     }
 }
@@ -59,7 +59,7 @@ impl<T: Clone> Tree<T> {
         self.revision
     }
 
-    pub(super) fn cursor(&self) -> NodeId {
+    pub(super) fn cursor(&self) -> TreeNodeId {
         self.cursor
     }
 
@@ -72,47 +72,47 @@ impl<T: Clone> Tree<T> {
     }
 
     /// Returns the current branch, from the root through the cursor to its end.
-    pub(super) fn current_branch(&self) -> &[NodeId] {
+    pub(super) fn current_branch(&self) -> &[TreeNodeId] {
         &self.branch
     }
 
-    pub(super) fn depth(&self, node: NodeId) -> u32 {
+    pub(super) fn depth(&self, node: TreeNodeId) -> u32 {
         self.entries[node.0].depth
     }
 
     /// Returns the parent of `node`, or the root if `node` is the root.
-    pub(super) fn parent(&self, node: NodeId) -> NodeId {
+    pub(super) fn parent(&self, node: TreeNodeId) -> TreeNodeId {
         self.entries[node.0].parent
     }
 
-    pub(super) fn children(&self, node: NodeId) -> &[NodeId] {
+    pub(super) fn children(&self, node: TreeNodeId) -> &[TreeNodeId] {
         &self.entries[node.0].children
     }
 
-    pub(super) fn redo_child(&self, node: NodeId) -> Option<NodeId> {
+    pub(super) fn redo_child(&self, node: TreeNodeId) -> Option<TreeNodeId> {
         self.entries[node.0].redo_child
     }
 
-    pub(super) fn is_on_current_branch(&self, node: NodeId) -> bool {
+    pub(super) fn is_on_current_branch(&self, node: TreeNodeId) -> bool {
         self.branch.get(self.depth(node) as usize) == Some(&node)
     }
 
-    pub(super) fn is_ahead_of_cursor(&self, node: NodeId) -> bool {
+    pub(super) fn is_ahead_of_cursor(&self, node: TreeNodeId) -> bool {
         self.is_on_current_branch(node) && self.depth(node) > self.depth(self.cursor)
     }
 
     /// Returns `node` and its ancestors, ending with the root.
-    pub(super) fn ancestors(&self, node: NodeId) -> impl Iterator<Item = NodeId> {
+    pub(super) fn ancestors(&self, node: TreeNodeId) -> impl Iterator<Item = TreeNodeId> {
         iter::successors(Some(node), |&id| (id != ROOT).then(|| self.parent(id)))
     }
 
     /// Returns the ancestor of `node` at `depth`, or `node` itself if its depth is at most `depth`.
-    pub(super) fn ancestor_at(&self, node: NodeId, depth: u32) -> NodeId {
+    pub(super) fn ancestor_at(&self, node: TreeNodeId, depth: u32) -> TreeNodeId {
         self.ancestors(node).find(|&id| self.depth(id) <= depth).unwrap_or(ROOT)
     }
 
     /// Returns the path from the root to `node`, keeping only the nodes deeper than `depth`.
-    pub(super) fn path_deeper_than(&self, depth: u32, node: NodeId) -> Vec<NodeId> {
+    pub(super) fn path_deeper_than(&self, depth: u32, node: TreeNodeId) -> Vec<TreeNodeId> {
         let mut path: Vec<_> =
             self.ancestors(node).take_while(|&id| self.depth(id) > depth).collect();
         path.reverse();
@@ -120,12 +120,12 @@ impl<T: Clone> Tree<T> {
     }
 
     /// Returns the id that the next new node will get.
-    fn next_id(&self) -> NodeId {
-        NodeId(self.entries.len())
+    fn next_id(&self) -> TreeNodeId {
+        TreeNodeId(self.entries.len())
     }
 
     /// Adds a child at the cursor, and returns it.
-    pub(super) fn push_child(&mut self, value: T) -> NodeId {
+    pub(super) fn push_child(&mut self, value: T) -> TreeNodeId {
         let (parent, child) = (self.cursor, self.next_id());
         let depth = self.depth(parent) + 1;
         self.entries.push_back(Entry::leaf(value, parent, depth));
@@ -134,7 +134,7 @@ impl<T: Clone> Tree<T> {
     }
 
     /// Moves the cursor to `target`, switching branches if necessary. Ignores an unknown id.
-    pub(super) fn jump(&mut self, target: NodeId) {
+    pub(super) fn jump(&mut self, target: TreeNodeId) {
         if target == self.cursor || target >= self.next_id() {
             return;
         }
@@ -160,23 +160,23 @@ impl<T: Clone> Tree<T> {
         }
     }
 
-    fn rebuild_branch_after(&mut self, fork: NodeId) {
+    fn rebuild_branch_after(&mut self, fork: TreeNodeId) {
         self.branch.truncate(self.depth(fork) as usize);
         let rest = iter::successors(Some(fork), |id| self.entries[id.0].redo_child);
         self.branch.extend(rest);
     }
 }
 
-impl<T: Clone> Index<NodeId> for Tree<T> {
+impl<T: Clone> Index<TreeNodeId> for Tree<T> {
     type Output = T;
 
-    fn index(&self, node: NodeId) -> &T {
+    fn index(&self, node: TreeNodeId) -> &T {
         &self.entries[node.0].value
     }
 }
 
-impl<T: Clone> IndexMut<NodeId> for Tree<T> {
-    fn index_mut(&mut self, node: NodeId) -> &mut T {
+impl<T: Clone> IndexMut<TreeNodeId> for Tree<T> {
+    fn index_mut(&mut self, node: TreeNodeId) -> &mut T {
         self.revision += 1;
         &mut self.entries[node.0].value
     }

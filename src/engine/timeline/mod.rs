@@ -23,7 +23,7 @@ mod templates;
 mod timetable;
 
 pub use annotations::BranchInfo;
-pub use cursor_tree::NodeId;
+pub use cursor_tree::TreeNodeId;
 pub use message_queue::InFlightMessage;
 pub use replay::{MissingQuorum, PhaseInstance, Replay};
 pub use run_tree::RunTree;

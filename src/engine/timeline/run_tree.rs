@@ -9,7 +9,7 @@ use std::time::Duration;
 use indexmap::IndexMap;
 use rustc_hash::FxBuildHasher;
 
-use super::cursor_tree::{NodeId, ROOT, Tree};
+use super::cursor_tree::{ROOT, Tree, TreeNodeId};
 use super::digits::Digits;
 use super::marks::{MarkKind, TimelineMark, marks_of};
 use super::message_queue::{InFlightMessage, MessageQueue};
@@ -66,9 +66,9 @@ pub struct RunTree {
     /// Number of messages in flight, summed over all steps.
     in_flight_sum: usize,
     /// The texts that are attached to steps, in the order in which they were first written.
-    pub(super) captions: IndexMap<NodeId, String, FxBuildHasher>,
+    pub(super) captions: IndexMap<TreeNodeId, String, FxBuildHasher>,
     /// The first step of the change that was undone last, as long as it is ahead.
-    pub(super) undone_change: Option<NodeId>,
+    pub(super) undone_change: Option<TreeNodeId>,
     /// The timing for a new step, if it may differ from that of the steps around it.
     pub(super) unused_timing: Option<UnusedTiming>,
     /// See [`Self::limit_digits_to`].
@@ -80,7 +80,7 @@ pub struct RunTree {
 /// The clock for a new step from `node`, or `None` if that step is untimed.
 #[derive(Clone, Debug)]
 pub(super) struct UnusedTiming {
-    node: NodeId,
+    node: TreeNodeId,
     clock: Option<Arc<Clock>>,
 }
 
@@ -195,7 +195,7 @@ impl RunTree {
     /// Moves to the child that `action` leads to at `time`, and returns `false` if there is none.
     fn move_to_existing_child(&mut self, time: Duration, action: &Action) -> bool {
         let time = self.clock().map(|clock| clock.effective_step_time(time));
-        let is_same = |&child: &NodeId| {
+        let is_same = |&child: &TreeNodeId| {
             self.action_at_node(child) == Some(action)
                 && self.has_current_timing(child)
                 && self.time_at_node(child) == time
@@ -237,7 +237,7 @@ impl RunTree {
     }
 
     /// Returns the id of the current state.
-    pub fn current_node_id(&self) -> NodeId {
+    pub fn current_node_id(&self) -> TreeNodeId {
         self.nodes.cursor()
     }
 
@@ -313,7 +313,7 @@ impl RunTree {
     }
 
     /// Returns the number of steps that lead to `node`, which must be from this tree.
-    pub fn step_number_of(&self, node: NodeId) -> u32 {
+    pub fn step_number_of(&self, node: TreeNodeId) -> u32 {
         self.nodes.depth(node)
     }
 
@@ -333,7 +333,7 @@ impl RunTree {
     }
 
     /// Returns the steps that led to the current state, newest first, each with its resulting node.
-    pub fn past_steps_newest_first(&self) -> impl Iterator<Item = (NodeId, &Step)> {
+    pub fn past_steps_newest_first(&self) -> impl Iterator<Item = (TreeNodeId, &Step)> {
         self.nodes
             .ancestors(self.current_node_id())
             .map_while(|id| Some((id, self.nodes[id].step.as_deref()?)))
@@ -341,14 +341,14 @@ impl RunTree {
 
     /// Returns the steps from `from` to the current state, oldest first. Returns `None` if the
     /// current run doesn't pass through `from`.
-    pub fn steps_since_node(&self, from: NodeId) -> Option<Vec<&Step>> {
+    pub fn steps_since_node(&self, from: TreeNodeId) -> Option<Vec<&Step>> {
         let step = self.step_number_of(from);
         let is_reached = self.nodes.is_on_current_branch(from) && step <= self.step_number();
         is_reached.then(|| self.steps_after_step_number(step).collect())
     }
 
     /// Returns the steps from the initial state to `node`, which must be from this tree.
-    pub fn steps_to_node(&self, node: NodeId) -> Vec<&Step> {
+    pub fn steps_to_node(&self, node: TreeNodeId) -> Vec<&Step> {
         self.nodes
             .path_deeper_than(0, node)
             .into_iter()
@@ -361,7 +361,7 @@ impl RunTree {
     }
 
     /// Returns the nodes after step number `step`, up to the current one.
-    pub(super) fn path_after_step(&self, step: u32) -> Vec<NodeId> {
+    pub(super) fn path_after_step(&self, step: u32) -> Vec<TreeNodeId> {
         self.nodes.path_deeper_than(step, self.current_node_id())
     }
 
@@ -379,7 +379,7 @@ impl RunTree {
     }
 
     /// Returns the last node of the current branch.
-    pub fn branch_end(&self) -> NodeId {
+    pub fn branch_end(&self) -> TreeNodeId {
         self.nodes.current_branch().last().copied().unwrap_or(ROOT)
     }
 
@@ -394,7 +394,7 @@ impl RunTree {
     }
 
     /// Returns the node after `step` steps of the current branch, if the branch is that long.
-    pub fn node_at_step(&self, step: u32) -> Option<NodeId> {
+    pub fn node_at_step(&self, step: u32) -> Option<TreeNodeId> {
         self.nodes.current_branch().get(step as usize).copied()
     }
 
@@ -404,18 +404,18 @@ impl RunTree {
     }
 
     /// Returns the action that leads to `node`, or `None` for the initial state.
-    pub fn action_at_node(&self, node: NodeId) -> Option<&Action> {
+    pub fn action_at_node(&self, node: TreeNodeId) -> Option<&Action> {
         self.nodes[node].action()
     }
 
     /// Returns the virtual time of the step that leads to `node`, or `None` if it is untimed. Time
     /// starts at zero after an untimed step.
-    pub fn time_at_node(&self, node: NodeId) -> Option<Duration> {
+    pub fn time_at_node(&self, node: TreeNodeId) -> Option<Duration> {
         Some(self.nodes[node].clock_after_step.as_ref()?.now())
     }
 
     /// Returns the node that [`Self::forward`] would move to.
-    pub(crate) fn redo_node(&self) -> Option<NodeId> {
+    pub(crate) fn redo_node(&self) -> Option<TreeNodeId> {
         self.nodes.redo_child(self.current_node_id())
     }
 
@@ -432,7 +432,7 @@ impl RunTree {
     }
 
     /// Returns the children of the current node, in creation order.
-    pub fn children_of_current_node(&self) -> impl Iterator<Item = NodeId> + '_ {
+    pub fn children_of_current_node(&self) -> impl Iterator<Item = TreeNodeId> + '_ {
         self.nodes.children(self.current_node_id()).iter().copied()
     }
 
@@ -465,7 +465,7 @@ impl RunTree {
     }
 
     /// Moves to `target`, switching the current branch if necessary. Ignores an unknown id.
-    pub fn jump(&mut self, target: NodeId) {
+    pub fn jump(&mut self, target: TreeNodeId) {
         self.nodes.jump(target);
         let (current, end) = (self.current_node_id(), self.branch_end());
         // An undone change that is no longer ahead has been redone, or left for another branch.
@@ -483,7 +483,7 @@ impl RunTree {
         self.unused_timing = Some(UnusedTiming { node: self.current_node_id(), clock });
     }
 
-    fn state_at_node(&self, node: NodeId) -> &State {
+    fn state_at_node(&self, node: TreeNodeId) -> &State {
         match &self.nodes[node].step {
             Some(step) => &step.after,
             None => &self.start,
@@ -626,7 +626,7 @@ impl RunTree {
 
     /// Returns `true` if timed mode is on, or if any step of the current branch is timed.
     pub(crate) fn is_timed_anywhere(&self) -> bool {
-        let is_timed = |&node: &NodeId| self.time_at_node(node).is_some();
+        let is_timed = |&node: &TreeNodeId| self.time_at_node(node).is_some();
         self.clock().is_some() || self.nodes.current_branch().iter().any(is_timed)
     }
 
@@ -645,7 +645,7 @@ impl RunTree {
 
     /// Returns `true` if the step that leads to `node` was taken with the settings of the current
     /// clock, or if both are untimed.
-    pub(super) fn has_current_timing(&self, node: NodeId) -> bool {
+    pub(super) fn has_current_timing(&self, node: TreeNodeId) -> bool {
         let clock = self.nodes[node].clock_before_step.as_deref();
         clock.map(Clock::settings) == self.clock().map(Clock::settings)
     }

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use super::annotations::BranchInfo;
-use super::cursor_tree::NodeId;
+use super::cursor_tree::TreeNodeId;
 use super::run_tree::RunTree;
 use super::timetable::TimedRun;
 use crate::engine::sim::{ClientRequest, TimingSetting, TimingSettings};
@@ -145,7 +145,7 @@ fn saved_interventions(run: &RunTree, branches: &[BranchInfo]) -> Vec<RunPositio
 
 /// Returns every caption, placed in the first of `branches` that passes through its step.
 fn saved_captions(run: &RunTree, branches: &[BranchInfo]) -> Vec<Caption> {
-    let place = |(&node, text): (&NodeId, &String)| {
+    let place = |(&node, text): (&TreeNodeId, &String)| {
         let step = run.step_number_of(node);
         let index = branches.iter().position(|branch| {
             step <= branch.length && run.nodes.ancestor_at(branch.end, step) == node
@@ -159,9 +159,9 @@ fn saved_captions(run: &RunTree, branches: &[BranchInfo]) -> Vec<Caption> {
 fn find_node_at_saved_position(
     run: &RunTree,
     path: &FieldPath,
-    branch_ends: &[NodeId],
+    branch_ends: &[TreeNodeId],
     position: RunPosition,
-) -> Result<NodeId, FieldError> {
+) -> Result<TreeNodeId, FieldError> {
     let RunPosition { run: index, step } = position;
     match branch_ends.get(index) {
         Some(&end) if step <= run.step_number_of(end) => Ok(run.nodes.ancestor_at(end, step)),
@@ -259,7 +259,7 @@ impl RunTree {
             .collect()
     }
 
-    fn saved_line(&self, node: NodeId) -> Arc<str> {
+    fn saved_line(&self, node: TreeNodeId) -> Arc<str> {
         let line = &self.nodes[node].line;
         if self.continues_undo_group(node) {
             return format!("{CONTINUATION_PREFIX}{line}").into();

@@ -8,7 +8,7 @@ use super::box_contents::{
 };
 use super::disclosure::Disclosure;
 use super::input::{SceneInput, Selection};
-use super::picture::{ClientView, NameView, NodeBadge, NodeView, SideView};
+use super::picture::{ClientView, NameView, NodeBadge, ProcessBox, SideView};
 use super::story::Story;
 use crate::engine::narration::HideableConcept::{Chosen, Clients};
 use crate::engine::narration::{ProcessGroup, ViewOptions, outdated_leaders};
@@ -22,12 +22,12 @@ use crate::engine::sim::{
 const MAX_LIST_ENTRIES: usize = 32;
 
 /// Returns the box of each replica, leader and acceptor that the view shows.
-pub(super) fn node_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<NodeView> {
+pub(super) fn process_boxes(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<ProcessBox> {
     let cluster = input.run.world().cluster();
     cluster
         .processes()
         .filter(|&process| !is_client(process) && input.view.shows_process(process))
-        .map(|process| node_view(input, story, process))
+        .map(|process| process_box(input, story, process))
         .collect()
 }
 
@@ -37,7 +37,7 @@ pub(super) fn client_views<'a>(input: &SceneInput<'a>) -> Vec<ClientView<'a>> {
     shown.filter_map(|id| client_view(input, id)).collect()
 }
 
-fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> NodeView {
+fn process_box(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> ProcessBox {
     let (run, world, step) = (input.run, input.run.world(), story.step);
     let view = &input.view.with_colored_command_names();
     let is_up = world.is_up(process);
@@ -46,7 +46,7 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
     // Changes and selections are both drawn in reverse video, so a selection hides the changes.
     let marks_changes =
         input.selection.is_none() && step.is_some_and(|step| acts_notably_in(step, process));
-    let mut node = NodeView {
+    let mut node = ProcessBox {
         name: name_view(input, process),
         badge: badge(run.state(), process),
         adopted_ballot: None,

@@ -1,7 +1,7 @@
 //! The *picture*: the cluster as it is to be drawn. It is all that `widgets::cluster` gets to see.
 //!
 //! ```text
-//! ╭ Leader L0 ───────────────────╮                 a box (NodeView)
+//! ╭ Leader L0 ───────────────────╮                 a box (ProcessBox)
 //! ╰──────────────────────────────╯
 //!               ▲                                  a wire
 //!     1▲ A0→L0 p2b(0.0, 1) next   5▾ L0 p1a(0.0)   two labels (MessageView)
@@ -37,7 +37,7 @@ pub struct ClusterPicture<'a> {
     /// How ballots, commands and messages are written.
     pub notation: Notation,
     /// The replicas, leaders and acceptors that have a box.
-    pub nodes: Vec<NodeView>,
+    pub nodes: Vec<ProcessBox>,
     /// The clients that are drawn if there is room.
     pub clients: Vec<ClientView<'a>>,
     /// The sides of a partition, from left to right. An unpartitioned cluster has one side.
@@ -90,7 +90,7 @@ impl ClusterPicture<'_> {
     }
 
     /// Returns the box of `process`, if it has one.
-    pub fn node(&self, process: ProcessId) -> Option<&NodeView> {
+    pub fn node(&self, process: ProcessId) -> Option<&ProcessBox> {
         self.nodes.iter().find(|node| node.name.process == process)
     }
 
@@ -112,7 +112,7 @@ pub struct NameView {
 }
 
 /// The box of a replica, a leader or an acceptor.
-pub struct NodeView {
+pub struct ProcessBox {
     /// Its name.
     pub name: NameView,
     /// Its status in a word.

@@ -3,7 +3,7 @@
 
 use itertools::{Itertools, chain};
 
-use super::boxes::{client_views, node_views, side_views};
+use super::boxes::{client_views, process_boxes, side_views};
 use super::disclosure::{DetailLevel, Disclosure, Spoiler};
 use super::history::RunHistory;
 use super::input::{SceneInput, ScreenKind};
@@ -219,7 +219,7 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
     ClusterPicture {
         cluster: world.cluster(),
         notation: Notation { colors_command_names: true, ..view.notation(Detail::Full) },
-        nodes: node_views(input, story),
+        nodes: process_boxes(input, story),
         clients: client_views(input),
         sides: side_views(input, story),
         cut_links: world.partition().map(ToString::to_string),

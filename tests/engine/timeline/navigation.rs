@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use paxoscope::engine::protocol::{Bug, ClientId, LeaderId, ProtocolOptions};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{Action, NotEnabled, RunCosts, Setup, State};
-use paxoscope::engine::timeline::{MarkKind, NodeId, RunTree};
+use paxoscope::engine::timeline::{MarkKind, RunTree, TreeNodeId};
 
 use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
 use crate::common::random_run::Schedule;
@@ -117,7 +117,7 @@ fn steps_are_found_by_number_and_by_node() {
 }
 
 /// A model of the tree: the actions that lead to each node.
-type Paths = BTreeMap<NodeId, Vec<Action>>;
+type Paths = BTreeMap<TreeNodeId, Vec<Action>>;
 
 /// Asserts that the current state and its costs and votes equal those of a fresh replay.
 fn assert_matches_replay(run: &RunTree, paths: &Paths) {

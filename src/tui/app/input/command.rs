@@ -9,7 +9,7 @@ use super::option_values::OptionsMenuValues;
 use crate::engine::checker::{Goal, ReachQuestion};
 use crate::engine::protocol::{LeaderId, ProcessId};
 use crate::engine::sim::{Action, Envelope, Machine, World};
-use crate::engine::timeline::NodeId;
+use crate::engine::timeline::TreeNodeId;
 use crate::lesson::format::Lesson;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::help::HelpPage;
@@ -24,7 +24,7 @@ pub enum AppCommand {
     /// Go to this step of the current branch.
     GoToStep(u32),
     /// Go to this node of the run's tree, which may be on another branch.
-    GoToRunTreeNode(NodeId),
+    GoToRunTreeNode(TreeNodeId),
     /// Go to this page of the lesson, from 1.
     GoToPage(usize),
 

@@ -16,7 +16,7 @@ use ratatui::text::Line;
 use crate::engine::sim::ProcessField;
 use crate::engine::wording::truncate;
 use crate::tui::scene::box_contents::VisibleField;
-use crate::tui::scene::picture::NodeView;
+use crate::tui::scene::picture::ProcessBox;
 use crate::tui::widgets::text::{
     display_width, first_fitting_text, highlight_notation, highlight_notation_as_chosen,
 };
@@ -35,7 +35,7 @@ pub(super) struct StyledField<'a> {
 impl<'a> StyledField<'a> {
     /// Styles `field`, one of the `drawn_fields` of `node`.
     pub(super) fn new(
-        node: &NodeView,
+        node: &ProcessBox,
         field: &'a VisibleField,
         drawn_fields: &[&VisibleField],
     ) -> Self {
@@ -140,7 +140,7 @@ impl<'a> StyledField<'a> {
 
 /// Returns the field whose change is shown in reverse video, among the `drawn_fields` of `node`.
 pub(super) fn field_in_reverse_video(
-    node: &NodeView,
+    node: &ProcessBox,
     drawn_fields: &[&VisibleField],
 ) -> Option<ProcessField> {
     node.changed_fields

@@ -39,7 +39,7 @@ use ratatui::layout::{Flex, Layout, Margin, Rect};
 use super::node::optional_fields;
 use crate::engine::narration::ProcessGroup;
 use crate::engine::protocol::ProcessId;
-use crate::tui::scene::picture::{ClusterPicture, NodeView, SideView};
+use crate::tui::scene::picture::{ClusterPicture, ProcessBox, SideView};
 
 /// Minimum box width that fits a pvalue. Below this, the cluster collapses into tables.
 const MIN_BOX_WIDTH: u16 = 15;
@@ -345,7 +345,7 @@ impl RoleBand {
             .filter(|&process| has_role(process) && has_place(process))
             .collect();
         let nodes = picture.nodes.iter().filter(|node| has_role(node.name.process));
-        let NodeView { name, fields, .. } = nodes.max_by_key(|node| node.fields.len())?;
+        let ProcessBox { name, fields, .. } = nodes.max_by_key(|node| node.fields.len())?;
         let is_optional =
             |field| picture.shows_details && optional_fields(name.process).contains(&field);
         let required = fields.iter().filter(|field| !is_optional(field.field));

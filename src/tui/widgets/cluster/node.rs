@@ -25,7 +25,7 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{FailureDetector, ProcessField};
 use crate::engine::wording::{comma_separated, format_count};
 use crate::tui::scene::box_contents::{ReplyStatus, Tally, VisibleField};
-use crate::tui::scene::picture::{NameView, NodeBadge, NodeView};
+use crate::tui::scene::picture::{NameView, NodeBadge, ProcessBox};
 use crate::tui::widgets::text::{
     display_width, draw_lines, first_fitting_text, format_seconds, highlight_notation, nth_row,
     role_name,
@@ -46,7 +46,7 @@ const DASHED: border::Set<'_> = border::Set {
     ..border::ROUNDED
 };
 
-impl Widget for &NodeView {
+impl Widget for &ProcessBox {
     fn render(self, area: Rect, buf: &mut Buffer) {
         let (border_set, border_style) = self.border_set_and_style();
         let mut block = Block::bordered()
@@ -119,7 +119,7 @@ fn padding_for_width(width: u16) -> Padding {
     Padding::horizontal(u16::from(width >= MIN_PADDED_BOX_WIDTH))
 }
 
-impl NodeView {
+impl ProcessBox {
     /// Returns the rows that the text takes in a box of `width` columns.
     pub(super) fn rows_for_all_text(&self, width: u16) -> u16 {
         let block = Block::bordered().padding(padding_for_width(width));
@@ -303,7 +303,7 @@ fn storage_line(
 /// says what is counted (`promises`). A changed count is in reverse video, unless one of the
 /// `drawn_fields` already is.
 pub(super) fn tally_line(
-    node: &NodeView,
+    node: &ProcessBox,
     tally: &Tally,
     drawn_fields: &[&VisibleField],
     width: u16,

@@ -28,7 +28,7 @@ use crate::engine::sim::ProcessField;
 use crate::tui::app::ClickTarget;
 use crate::tui::scene::box_contents::VisibleField;
 use crate::tui::scene::picture::{
-    ClusterPicture, MessageView, NodeBadge, NodeView, Prominence, SideView,
+    ClusterPicture, MessageView, NodeBadge, ProcessBox, Prominence, SideView,
 };
 use crate::tui::widgets::ClickAreas;
 use crate::tui::widgets::text::{display_width, heading_line, nth_row};
@@ -49,13 +49,13 @@ const HEADER_ROWS: u16 = 1;
 /// What one cell of a table holds.
 #[derive(Clone, Copy)]
 enum TableEntry<'a> {
-    Node(&'a NodeView),
+    Node(&'a ProcessBox),
     /// The divider between two sides of a partition.
     PartitionDivider,
 }
 
 impl<'a> TableEntry<'a> {
-    const fn node(self) -> Option<&'a NodeView> {
+    const fn node(self) -> Option<&'a ProcessBox> {
         match self {
             Self::Node(node) => Some(node),
             Self::PartitionDivider => None,
@@ -288,7 +288,7 @@ impl RoleTable<'_> {
 
     fn draw_node(
         &self,
-        node: &NodeView,
+        node: &ProcessBox,
         format: CellFormat,
         cell: Rect,
         buf: &mut Buffer,
@@ -328,7 +328,12 @@ impl RoleTable<'_> {
         }
     }
 
-    fn draw_fields(&self, node: &NodeView, [first_area, second_area]: [Rect; 2], buf: &mut Buffer) {
+    fn draw_fields(
+        &self,
+        node: &ProcessBox,
+        [first_area, second_area]: [Rect; 2],
+        buf: &mut Buffer,
+    ) {
         let (_, [first, second]) = self.title_and_fields();
         let mut fields: Vec<&VisibleField> =
             node.fields.iter().filter(|field| [first, second].contains(&field.field)).collect();
@@ -352,7 +357,7 @@ impl RoleTable<'_> {
 }
 
 /// Returns the name of `node` with its badge, in the colors that the title of its box would have.
-fn name_line(picture: &ClusterPicture<'_>, node: &NodeView, format: CellFormat) -> Line<'static> {
+fn name_line(picture: &ClusterPicture<'_>, node: &ProcessBox, format: CellFormat) -> Line<'static> {
     let mut name = process_name_span(node.name);
     if let Some(ballot) = node.ballot_that_colors_title.filter(|_| !picture.has_selection) {
         name = name.style(leader_fill(ballot.leader));

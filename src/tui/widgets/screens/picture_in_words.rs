@@ -15,7 +15,7 @@ use crate::engine::sim::{Detail, Envelope, Machine, Notation, ProcessField};
 use crate::engine::wording::join_with_and;
 use crate::tui::scene::box_contents::VisibleField;
 use crate::tui::scene::picture::{
-    ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, NodeView,
+    ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, ProcessBox,
 };
 use crate::tui::scene::{MainContent, Scene};
 use crate::tui::widgets::text::role_name;
@@ -67,7 +67,7 @@ fn describe_boxes(notation: Notation, picture: &ClusterPicture<'_>) -> Vec<Strin
 }
 
 /// A countdown changes at every step. As part of its box, it would have all of that repeated.
-fn describe_countdown(node: &NodeView) -> Option<String> {
+fn describe_countdown(node: &ProcessBox) -> Option<String> {
     let (detector, time_left) = node.election_countdown?;
     let (leader, pings) = (node.name.process, detector.unanswered_pings);
     Some(format!("{leader} times out in {} ms, unanswered pings: {pings}", time_left.as_millis()))
@@ -84,7 +84,7 @@ fn describe_client(notation: Notation, client: &ClientView<'_>) -> Option<String
     Some(format!("Client {}: command {command}, {status}", client.name.process))
 }
 
-fn describe_node(node: &NodeView, picture: &ClusterPicture<'_>) -> String {
+fn describe_node(node: &ProcessBox, picture: &ClusterPicture<'_>) -> String {
     let process = node.name.process;
     let mut details = Vec::from_iter(badge_in_words(node).map(str::to_owned));
     if let Machine::Server(server) = Machine::hosting(process, picture.cluster) {
@@ -102,7 +102,7 @@ fn describe_node(node: &NodeView, picture: &ClusterPicture<'_>) -> String {
 }
 
 /// Returns `None` if `node` has no badge, or one that a field repeats.
-fn badge_in_words(node: &NodeView) -> Option<&'static str> {
+fn badge_in_words(node: &ProcessBox) -> Option<&'static str> {
     let shows_active = node.fields.iter().any(|field| field.field == ProcessField::Active);
     Some(match node.badge? {
         NodeBadge::Active if shows_active => return None,

@@ -13,7 +13,7 @@ use super::unsafe_setting::UnsafeSetting;
 use super::visibility::Visibility;
 use crate::engine::narration::ViewOptions;
 use crate::engine::sim::{Action, CommandSubmissionMode, TimingSettings};
-use crate::engine::timeline::{NodeId, RunTree};
+use crate::engine::timeline::{RunTree, TreeNodeId};
 use crate::tui::app::input::InputError;
 use crate::tui::app::plan::Plan;
 use crate::tui::scene::{
@@ -39,7 +39,7 @@ pub(crate) struct FreePlay {
     /// If the run was opened from a file, its [`RunTree::content_revision`] at that time.
     revision_in_file: Option<u64>,
     /// Where a replay of the run ended when it was last read from or written to the user's file.
-    end_of_recording: Option<NodeId>,
+    end_of_recording: Option<TreeNodeId>,
     stepper: Stepper,
     visibility: Visibility,
     autoplay: Autoplay,

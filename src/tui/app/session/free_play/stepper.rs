@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use crate::engine::sim::{Action, Clock, CommandSubmissionMode, TimingSettings};
-use crate::engine::timeline::{NodeId, RunTree, next_timed_action, suggested_action};
+use crate::engine::timeline::{RunTree, TreeNodeId, next_timed_action, suggested_action};
 use crate::tui::app::input::InputError;
 use crate::tui::app::plan::Plan;
 
@@ -130,12 +130,12 @@ impl Stepper {
         Ok(())
     }
 
-    fn last_step_ahead(&self) -> Option<NodeId> {
+    fn last_step_ahead(&self) -> Option<TreeNodeId> {
         (self.run.steps_ahead() > 0).then(|| self.run.branch_end())
     }
 
     /// Returns `true` if the branch now ends here, and no longer at the former `last_step_ahead`.
-    fn has_replaced(&self, last_step_ahead: Option<NodeId>) -> bool {
+    fn has_replaced(&self, last_step_ahead: Option<TreeNodeId>) -> bool {
         let current = self.run.current_node_id();
         self.run.steps_ahead() == 0 && last_step_ahead.is_some_and(|end| end != current)
     }
