@@ -37,8 +37,11 @@ impl RunTree {
         self.split_into_branches(|node| self.first_child(node))
     }
 
-    /// Returns the step that sets the branch that ends at `end` apart: the first change after its
-    /// last fork, or else the first step after that fork. Returns `None` if the tree has no steps.
+    /// Returns the step by which a list can name the branch that ends at `end`, or `None` if the
+    /// tree has no steps.
+    ///
+    /// Only the steps after the branch's last fork are its own. If the user intervened in them, as
+    /// with `crash A1`, this is the first such step. Otherwise it is the first of them all.
     pub(crate) fn distinguishing_step(&self, end: TreeNodeId) -> Option<&Step> {
         let is_own = |&node: &TreeNodeId| node != ROOT && self.nodes.children(node).len() < 2;
         let own_nodes: Vec<_> = self.nodes.ancestors(end).take_while(is_own).collect();
@@ -179,7 +182,8 @@ impl RunTree {
         has_moved
     }
 
-    /// Returns `true` if the next step begins the change that was undone last.
+    /// Returns `true` if a redo from here would bring back the crash, or other change to the run,
+    /// that the user undid last.
     pub(crate) fn is_before_undone_change(&self) -> bool {
         self.undone_change.is_some_and(|node| self.redo_node() == Some(node))
     }

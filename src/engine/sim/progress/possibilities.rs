@@ -47,7 +47,8 @@ impl<'a> PossibleFutures<'a> {
     pub(super) fn requested_configurations(&self) -> impl Iterator<Item = Configuration> {
         let replica = self.world.most_advanced_replica();
         let context = self.world.context();
-        // A request outlives the crash of its client, so the clients' `pending` would not do.
+        // A client that crashes forgets its pending request, but a replica may still propose it. So
+        // this looks at all reconfigurations that were ever submitted, and not at the clients.
         context.reconfigurations().iter().filter_map(move |&command| {
             let configuration = context.configuration_installed_by(self.slot_out, command)?;
             replica.earlier_slot_deciding(self.slot_out, command).is_none().then_some(configuration)

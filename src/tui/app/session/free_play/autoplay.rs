@@ -32,7 +32,7 @@ impl Autoplay {
         self.waited
     }
 
-    pub(super) fn wait(&mut self, elapsed: Duration) {
+    pub(super) fn add_time_waited(&mut self, elapsed: Duration) {
         self.waited += elapsed;
     }
 

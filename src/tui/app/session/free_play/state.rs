@@ -320,7 +320,7 @@ impl FreePlay {
         if !self.is_playing() {
             return Ok(());
         }
-        self.autoplay.wait(elapsed);
+        self.autoplay.add_time_waited(elapsed);
         for _ in 0..MAX_STEPS_PER_TICK {
             let Some(overdue) = self.autoplay.waited().checked_sub(self.time_between_steps())
             else {
@@ -339,7 +339,7 @@ impl FreePlay {
                 return result;
             }
             // The step has restarted the wait. The time that was left over counts toward the next.
-            self.autoplay.wait(overdue);
+            self.autoplay.add_time_waited(overdue);
         }
         // Autoplay can't keep up, so it gives up on the backlog.
         self.autoplay.restart_wait();
