@@ -33,9 +33,11 @@ fn guide_lists_every_track() {
     for track in tracks.filter(|&track| track != LessonTrack::Lecture) {
         let table: String = lessons_in_track(track).map(table_row).collect();
         assert!(guide.contains(&table), "docs/teaching.md should have this table:\n\n{table}");
+        let heading = format!("### {}", track.heading());
+        assert!(guide.contains(&heading), "{heading}");
         if let LessonTrack::Course(_) = track {
             let minutes: u16 = lessons_in_track(track).map(|lesson| lesson.minutes).sum();
-            let heading = format!("### {} ({minutes} minutes)", track.heading());
+            let heading = format!("{heading} ({minutes} minutes)");
             assert!(guide.contains(&heading) && minutes <= 90, "{heading}");
             course_minutes += minutes;
         }
