@@ -4,8 +4,8 @@
 //! SceneInput ──▶ Scene::of ──▶ Scene ──▶ widgets
 //! ```
 //!
-//! A *scene* is all that a screen shows of a run. It is plain data, and doesn't depend on the size
-//! of the terminal. The main fields of a [`Scene`] are:
+//! A *scene* is all that a screen shows of a run. It borrows the run, and doesn't depend on the
+//! size of the terminal. The main fields of a [`Scene`] are:
 //!
 //! ```text
 //!  Sandbox             step 15  ✓ safe  ✓ can decide    safety, progress
