@@ -310,7 +310,7 @@ impl Cluster {
     ///
     /// Lower slots may be garbage collected. Section 4.2 allows that once `f + 1` of `2f + 1`
     /// replicas have performed them. If there are only two replicas, both must have.
-    pub(crate) fn majority_slot_out(&self, slot_outs: impl Iterator<Item = Slot>) -> Slot {
+    pub(crate) fn majority_slot_out(self, slot_outs: impl Iterator<Item = Slot>) -> Slot {
         let mut slot_outs: Vec<Slot> = slot_outs.collect();
         slot_outs.sort_unstable();
         let slowest_of_majority = slot_outs.iter().nth_back(usize::from(self.replicas) / 2);
