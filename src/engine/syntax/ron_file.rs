@@ -28,6 +28,16 @@ pub(super) fn ron_options() -> ron::Options {
 /// Returns a [`FileError`] with a line and column if `text` contains an unprintable character, is
 /// not valid RON, or does not match `T`. For a misspelled name it suggests the closest valid one.
 pub fn parse_ron<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileError> {
+    parse_ron_with_hints(file, text, &[])
+}
+
+/// Like [`parse_ron`]. Each of `hints` is the name of a struct, and advice for an author who gives
+/// it a field that resembles none of its own.
+pub(crate) fn parse_ron_with_hints<T: DeserializeOwned>(
+    file: &str,
+    text: &str,
+    hints: &[(&str, &str)],
+) -> Result<T, FileError> {
     let text = strip_bom(text);
     let is_forbidden = |char| is_unprintable(char) && !matches!(char, '\n' | '\r' | '\t');
     if let Some((offset, char)) = text.char_indices().find(|(_, char)| is_forbidden(*char)) {
@@ -35,11 +45,11 @@ pub fn parse_ron<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileE
         let message = format!("invisible character {}; remove it", char.escape_unicode());
         return Err(FileError::new(file, Some(position), message));
     }
-    ron_options().from_str(text).map_err(|error| to_file_error(file, text, error))
+    ron_options().from_str(text).map_err(|error| to_file_error(file, text, error, hints))
 }
 
 /// Rewords an `error` in `text` for an author who doesn't know RON.
-fn to_file_error(file: &str, text: &str, error: SpannedError) -> FileError {
+fn to_file_error(file: &str, text: &str, error: SpannedError, hints: &[(&str, &str)]) -> FileError {
     // The span covers the last token that was read. If that token is an unknown name or an invalid
     // value, the error is at `start`. A syntax error comes just after the token, at `end`.
     let Span { start, end } = error.span;
@@ -48,15 +58,13 @@ fn to_file_error(file: &str, text: &str, error: SpannedError) -> FileError {
         (end, format!("expected {what}, but found {found}"))
     };
     let (position, message) = match error.code {
-        Error::NoSuchStructField { found, expected, outer: Some(outer) }
-            if outer == "Page" && did_you_mean(&found, expected.iter().copied()).is_none() =>
-        {
+        Error::NoSuchStructField { found, expected, outer } => {
             let message = unknown_name_message("field", &found, expected.iter().copied());
-            let hint = "what happens on the page goes in `kind`, as in `kind: Demo(actions: [])`";
-            (start, format!("{message}; {hint}"))
-        }
-        Error::NoSuchStructField { found, expected, .. } => {
-            (start, unknown_name_message("field", &found, expected.iter().copied()))
+            let is_typo = did_you_mean(&found, expected.iter().copied()).is_some();
+            match hints.iter().find(|(name, _)| outer.as_deref() == Some(name)) {
+                Some((_, hint)) if !is_typo => (start, format!("{message}; {hint}")),
+                _ => (start, message),
+            }
         }
         Error::NoSuchEnumVariant { found, expected, .. } => {
             (start, unknown_name_message("name", &found, expected.iter().copied()))

@@ -13,7 +13,7 @@ use crate::engine::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions
 use crate::engine::sim::Setup;
 use crate::engine::syntax::{
     FieldError, FieldPath, FileError, FormatVersion, PathSegment, check_cluster_setup,
-    did_you_mean, parse_ron, root_struct_name,
+    did_you_mean, parse_ron_with_hints, root_struct_name,
 };
 use crate::engine::wording::truncate;
 
@@ -166,7 +166,8 @@ impl Lesson {
             let message = format!("the file is too large: a lesson can be at most {max_kib} KiB");
             return Err(FileError::new(file, None, message));
         }
-        let mut lesson: Self = parse_ron(file, text)?;
+        let hint = "what happens on the page goes in `kind`, as in `kind: Demo(actions: [])`";
+        let mut lesson: Self = parse_ron_with_hints(file, text, &[("Page", hint)])?;
         file.clone_into(&mut lesson.file);
         lesson.source = text.into();
         lesson.check_structure().map_err(|error| lesson.to_file_error(error))?;
