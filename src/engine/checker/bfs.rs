@@ -101,7 +101,7 @@ impl BreadthFirstSearch {
 
     /// Restricts the search to runs in which a machine restarts only after it has crashed.
     #[must_use]
-    pub(crate) const fn restarting_only_crashed_machines(mut self) -> Self {
+    pub const fn restarting_only_crashed_machines(mut self) -> Self {
         self.restarts_running_machines = false;
         self
     }

@@ -20,8 +20,9 @@ pub struct ViewOptions {
     pub visible: BTreeSet<ViewItem>,
     /// Kinds of message that are not displayed.
     pub hidden_messages: BTreeSet<MessageKind>,
-    /// Whether to color the names of commands. The text then has invisible
-    /// marks around each name, so that the screen can find it.
+    /// Whether to color the names of commands. The text then has invisible marks around each name,
+    /// so that the screen can find it.
+    #[doc(hidden)]
     pub colors_command_names: bool,
     /// The ballots that the vote grid marks as m and n, if any.
     pub proof: Option<ProofBallots>,
@@ -77,7 +78,7 @@ impl ViewOptions {
     }
 
     /// Returns `true` if `concept` may be displayed and mentioned.
-    pub(crate) fn shows_concept(&self, concept: HideableConcept) -> bool {
+    pub fn shows_concept(&self, concept: HideableConcept) -> bool {
         self.visible.contains(&ViewItem::Concept(concept))
     }
 
@@ -154,7 +155,7 @@ impl ViewOptions {
     }
 
     /// Makes `concept` visible.
-    pub(crate) fn reveal_concept(&mut self, concept: HideableConcept) {
+    pub fn reveal_concept(&mut self, concept: HideableConcept) {
         self.visible.insert(ViewItem::Concept(concept));
     }
 

@@ -205,7 +205,7 @@ impl Message {
     }
 
     /// Returns the request that the message makes or replies to, if it belongs to phase 1 or 2.
-    pub(crate) const fn request_made_or_answered(&self) -> Option<PhaseRequest> {
+    pub const fn request_made_or_answered(&self) -> Option<PhaseRequest> {
         match *self {
             Self::P1a { ballot } | Self::P1b { request: ballot, .. } => {
                 Some(PhaseRequest::P1a(ballot))

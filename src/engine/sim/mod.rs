@@ -41,7 +41,7 @@ pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violatio
 pub use machine::Machine;
 pub use network::{Envelope, Network};
 pub use notation::{BallotNum, Detail, Notation, ParseNameError};
-pub use partition::{Partition, PartitionGroups};
+pub use partition::Partition;
 pub use predicate::{
     AskedVotes, HighestPValues, LastVotes, MessagePattern, Pattern, Predicate, PredicateArg,
     PredicateSignature,

@@ -40,6 +40,7 @@ pub struct Notation {
     /// How much to write.
     pub detail: Detail,
     /// Whether to surround each command's name with invisible marks that tell the screen to color it.
+    #[doc(hidden)]
     pub colors_command_names: bool,
 }
 

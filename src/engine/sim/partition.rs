@@ -22,7 +22,7 @@ pub struct Partition {
 }
 
 /// One grouping: disjoint groups of machines that can't reach one another.
-pub type PartitionGroups = Vec<BTreeSet<Machine>>;
+type PartitionGroups = Vec<BTreeSet<Machine>>;
 
 impl Partition {
     /// Creates a partition that cuts every link between different `groups`.

@@ -63,6 +63,7 @@ pub struct Scenario {
     pub timing: Option<Vec<String>>,
     /// Present in a run that was saved automatically.
     #[serde(default, skip_serializing_if = "is_default")]
+    #[doc(hidden)]
     pub autosave: Option<Box<Autosave>>,
 
     // The long lists come last, so that `parse_summary_fields` can stop here.

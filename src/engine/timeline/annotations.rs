@@ -147,6 +147,7 @@ impl RunTree {
 // Undo groups.
 impl RunTree {
     /// Groups the steps after step number `step`, up to the current state.
+    #[doc(hidden)]
     pub fn group_steps_since(&mut self, step: u32) {
         let mut position = UndoGroupPosition::First;
         for node in self.path_after_step(step) {

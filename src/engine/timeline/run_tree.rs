@@ -612,6 +612,7 @@ impl RunTree {
 
     /// Returns the number of the first step that moved the clock past a scheduled action. For
     /// example, a crash at 90 ms does so if a delivery was still due at 50 ms.
+    #[doc(hidden)]
     pub fn first_step_that_skips_time(&self) -> Option<u32> {
         let late_node = self.path_after_step(0).into_iter().find(|&id| {
             let node = &self.nodes[id];
