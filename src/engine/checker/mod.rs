@@ -10,8 +10,38 @@
 //!   elections. It supports every goal and finds a shortest run, but is too slow for all but small
 //!   cases.
 //!
-//! The check's result is a [`Verdict`], which [`VerdictWriter`] puts into English. The caller
-//! decides how long a search runs. See `examples/counterexample.rs`.
+//! The check's result is a [`Verdict`], which [`VerdictWriter`] puts into English. It gives
+//! up after a fixed amount of work. To set the limits or the faults yourself, run a search directly.
+//!
+//! # Example
+//!
+//! Can A2 vote for B in ballot 0.1, if A0 and A1 have voted for A in ballot 0.0?
+//!
+//! ```
+//! use paxoscope::engine::checker::{Goal, ReachQuestion, ReachabilityCheck, Verdict, VerdictWriter};
+//! use paxoscope::engine::sim::{Setup, State};
+//! use paxoscope::engine::syntax::parse_reach;
+//!
+//! let mut start = State::new(&Setup::default())?;
+//! let votes = parse_reach("A0 0.0 A, A1 0.0 A, A2 0.1 B", &start)?;
+//! let question = ReachQuestion::new(&votes, &start.world);
+//! if let Some(setup) = &question.fresh_start {
+//!     start = State::new(setup)?;
+//! }
+//! let goal = Goal::HighestPValues(question.wanted.clone());
+//!
+//! let verdict = ReachabilityCheck::new(&start, &goal).run_to_completion();
+//! assert!(matches!(verdict, Verdict::No(Some(_))));
+//!
+//! let writer = VerdictWriter {
+//!     goal: &goal,
+//!     goal_clause: "the acceptors hold these votes",
+//!     start: &start,
+//!     question: Some(&question),
+//! };
+//! println!("{}", writer.write(&verdict).summary);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 mod ballot_search;
 mod bfs;

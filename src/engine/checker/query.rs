@@ -12,6 +12,9 @@ use crate::engine::sim::{
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Goal {
     /// A state in which the predicate holds.
+    ///
+    /// In a cluster without L7, `Active(L7)` is simply unreachable. To catch such a typo, call
+    /// [`Predicate::check_names_exist`] first.
     Predicate(Predicate),
     /// A state in which two different commands are chosen or decided for one slot.
     AgreementViolated,

@@ -57,6 +57,9 @@ pub struct ReachQuestion {
     /// The state that is asked for.
     pub wanted: HighestPValues,
     /// The cluster in which to check the question, or `None` if it is about the current run.
+    ///
+    /// There is one if the ballots are whole numbers, or name a leader that the run lacks. `wanted`
+    /// then makes sense only in a new [`State`] with this setup.
     pub fresh_start: Option<Setup>,
     /// How the question's whole numbers map to the ballots of `wanted`, or `None` if it is dotted.
     pub numbering: Option<BallotNumbering>,

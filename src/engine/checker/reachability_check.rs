@@ -37,7 +37,7 @@ pub enum Verdict {
     /// The search found a run, but only by giving this leader a proposal directly. No replica sends
     /// it in that run, so the run proves nothing.
     InconclusiveWithoutReplica(LeaderId),
-    /// The search saw this many states, but not all.
+    /// The search saw this many states, but not all. See [`ReachabilityCheck`] for its limits.
     Inconclusive(usize),
 }
 
@@ -51,6 +51,12 @@ pub enum Outage {
 }
 
 /// A resumable computation of a [`Verdict`].
+///
+/// It makes up the commands that it needs, and ignores the workload of the state that it starts from.
+///
+/// If [`BallotSearch::new`] doesn't support the goal, the check tries only deliveries, two elections
+/// and one client's request, in at most 40,000 states. A goal that needs a fault, such as "A0 is
+/// down", is then [`Verdict::Inconclusive`]. Use a [`BreadthFirstSearch`] with a [`Budget`] for that.
 #[derive(Debug)]
 pub struct ReachabilityCheck {
     start: State,

@@ -27,11 +27,11 @@ const COPIES_HIGHEST_VOTE: &str =
 pub struct VerdictWriter<'a> {
     /// What was asked for.
     pub goal: &'a Goal,
-    /// The goal as a clause, such as "L1 becomes active".
+    /// The goal as a clause, such as "L1 becomes active". Not every verdict quotes it.
     pub goal_clause: &'a str,
     /// The state that the question starts from.
     pub start: &'a State,
-    /// The question that the user entered, or `None` if the goal was picked from a list.
+    /// The question that `goal` comes from, if any. The text then writes ballots as it does.
     pub question: Option<&'a ReachQuestion>,
 }
 
@@ -40,7 +40,8 @@ pub struct VerdictWriter<'a> {
 pub struct VerdictText {
     /// The verdict with its reason or its qualifications.
     pub summary: String,
-    /// For a "Yes", one line per ballot of the run, with the step index of the ballot's last vote.
+    /// For a "Yes" to a [`Goal::HighestPValues`] in [plain Paxos](is_plain_paxos), one line per
+    /// ballot of the run, with the step index of the ballot's last vote. Otherwise it is empty.
     pub ballot_lines: Vec<(usize, String)>,
     /// If the goal lists the acceptors' highest votes, a sentence on what is chosen after the run.
     /// A second sentence says what a higher ballot then proposes, if those votes determine that.

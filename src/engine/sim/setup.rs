@@ -19,7 +19,7 @@ pub struct Setup {
     pub cluster: Cluster,
     /// The protocol variant and the enabled bugs.
     pub options: ProtocolOptions,
-    /// The requests that the model checker and random runs may submit, in this order.
+    /// The requests that a breadth-first search and random runs may submit, in this order.
     pub workload: Vec<ClientRequest>,
     /// The names to give to new commands, in order. When they run out, commands get `A`, `B`, …
     pub names: Vec<CommandName>,

@@ -84,7 +84,7 @@ impl State {
         violates_agreement(&self.world, self.history())
     }
 
-    /// Sets the workload: the requests that the model checker may still submit.
+    /// Sets the workload: the requests that a breadth-first search may still submit.
     #[must_use]
     pub fn with_workload(mut self, requests: Vec<ClientRequest>) -> Self {
         (self.world.workload, self.world.next_workload_index) = (Arc::new(requests), 0);

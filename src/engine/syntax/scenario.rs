@@ -40,7 +40,7 @@ pub struct Scenario {
     #[serde(default, skip_serializing_if = "is_default")]
     #[serde(serialize_with = "serialize_changed_options")]
     pub options: ProtocolOptions,
-    /// The requests that the model checker and random runs may submit, such as `C0 put k1 v1`.
+    /// The requests that a breadth-first search and random runs may submit, as in `C0 put k1 v1`.
     #[serde(default, skip_serializing_if = "is_default")]
     pub workload: Vec<String>,
     /// Names for new Paxos commands, in order of creation, unless an action gives its own name.

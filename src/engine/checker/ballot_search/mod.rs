@@ -95,7 +95,8 @@ const MAX_LATE_MESSAGES: u8 = 2;
 /// looking for one that doesn't.
 const MAX_WORK_TO_AVOID_RESTART: usize = 50_000;
 
-/// A resumable breadth-first search over sorted runs.
+/// A resumable breadth-first search over *sorted runs*, in which the ballots take turns from the
+/// lowest to the highest.
 ///
 /// [`SearchOutcome::Exhausted`] covers every order of messages and any number of elections. A run
 /// that the search finds has no needless steps, but may use [`Action::StartElectionWith`] and
