@@ -175,8 +175,9 @@ impl Default for Budget {
 }
 
 impl Budget {
-    /// The kinds of action that a search can try. It never tries a partition, which is equivalent
-    /// to delaying messages.
+    /// The kinds of action that a search can try: `deliver`, `drop`, `duplicate`, `crash`,
+    /// `restart`, `heal`, `elect`, `resend`, `ping`, `timeout` and `submit`. It never tries a
+    /// partition, which is equivalent to delaying messages.
     pub const SEARCHED_KINDS: [ActionKind; 11] = [
         ActionKind::Deliver,
         ActionKind::Drop,

@@ -134,7 +134,8 @@ pub enum Reason {
     TooManyCommandsAboveRange {
         /// The range. Only the acceptors whose last vote is in it count as its voters.
         range: BallotRange,
-        /// The open ballots in the range. There are fewer of them than of `commands`.
+        /// The ballots in the range whose command is still open. There are fewer of them than of
+        /// `commands`.
         open_ballots: BTreeSet<Ballot>,
         /// At least two commands that are asked for above the range, and are not in it.
         commands: BTreeSet<CommandId>,

@@ -18,7 +18,7 @@ const COMPARISON_OPENING: &str = " In correct Paxos: ";
 
 /// Returns what happens in `step`, most important fact first.
 ///
-/// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). The
+/// The text is never empty and nearly always fits in 72 columns. The
 /// first time that an injected bug changes a step, the text may be longer: it also says what
 /// correct Paxos would have done, unless that reads the same or `view` hides it.
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
@@ -56,7 +56,7 @@ fn without_common_leading_sentences<'a>(text: &'a str, other: &str) -> &'a str {
     &text[common_len..]
 }
 
-/// Summarizes `step` in at most [`SUMMARY_WIDTH`] columns, such as `A2 adopts 0.0`.
+/// Summarizes `step` in at most 32 columns, such as `A2 adopts 0.0`.
 pub fn summarize_step(view: &ViewOptions, step: &Step) -> String {
     truncate(&describe_step(view, step).summary, SUMMARY_WIDTH)
 }

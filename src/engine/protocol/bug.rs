@@ -33,12 +33,12 @@ macro_rules! bugs {
             /// All bugs, in declaration order.
             pub const ALL: &[Self] = &[$(Self::$bug),+];
 
-            /// Returns the group under which the bug menu lists this bug.
+            /// Returns the group of bugs with a similar cause and the same harm.
             pub const fn group(self) -> BugGroup {
                 match self { $(Self::$bug => BugGroup::$group),+ }
             }
 
-            /// Returns the faulty behavior in a few plain words, for a menu.
+            /// Returns the faulty behavior in a few plain words.
             pub const fn title(self) -> &'static str {
                 match self { $(Self::$bug => $title),+ }
             }
@@ -309,8 +309,8 @@ impl Bug {
     }
 }
 
-/// Bugs with a similar cause and the same harm. The bug menu lists the groups in this order, and
-/// uses their `Display` text as headings.
+/// Bugs with a similar cause and the same harm. `Display` names the harm, as in
+/// `Breaks agreement: crashes`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Display)]
 pub enum BugGroup {
     /// A crash erases state that Paxos relies on.

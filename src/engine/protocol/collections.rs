@@ -232,7 +232,7 @@ impl<'a, T: Ord> IntoIterator for &'a SharedSet<T> {
 
 /// A list that only grows, and whose clones share memory.
 ///
-/// It is a map by index, because [`imbl`] skips shared memory when it compares two maps, but not
+/// It is a map by index, because `imbl` skips shared memory when it compares two maps, but not
 /// when it compares two vectors.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct SharedList<T>(SharedMap<usize, T>);

@@ -137,7 +137,11 @@ macro_rules! options {
         /// The variant of the protocol to run. The default is correct Paxos.
         #[derive(Clone, PartialEq, Eq, Hash, Debug, serde::Serialize, serde::Deserialize)]
         #[serde(default, deny_unknown_fields)]
-        pub struct ProtocolOptions { $($(#[doc = $help])+ pub $name: $type),+ }
+        pub struct ProtocolOptions {$(
+            $(#[doc = $help])+
+            #[doc = concat!("\n Default: `", stringify!($default), "`")]
+            pub $name: $type
+        ),+}
 
         impl Default for ProtocolOptions {
             fn default() -> Self {

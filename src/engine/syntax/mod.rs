@@ -1,6 +1,8 @@
 //! Parses and formats the action language and scenario files.
 //!
 //! The *action language* is how users and files write steps: `elect L0; deliver L0>A1 p1a`.
+//! [`ActionKind`](crate::engine::sim::ActionKind) lists its verbs, and [`parse_actions`] its
+//! shorthands.
 //!
 //! - [`parse_actions`] turns text into [`Action`](crate::engine::sim::Action)s, and
 //!   [`format_action`] turns an action back into text.

@@ -64,7 +64,7 @@ pub fn suggested_action(run: &RunTree, submission_mode: CommandSubmissionMode) -
 }
 
 /// Returns a copy of `run` that has followed the schedule to its end, without new commands. Returns
-/// `None` if that takes too many steps, or if the run fills up.
+/// `None` if that takes too many steps, or if the run [is full](RunTree::is_full).
 pub fn run_until_idle(run: &RunTree) -> Option<RunTree> {
     let mut run = run.clone();
     for _ in 0..MAX_STEPS_UNTIL_IDLE {

@@ -35,7 +35,7 @@ pub struct Leader {
     /// ballot.
     pub has_scouted: bool,
     /// The highest ballot that has preempted `ballot_num`. The leader pings that ballot's owner,
-    /// its *rival*, to find out when the rival fails.
+    /// its *rival*, to find out when the rival fails. Its own next election clears this.
     pub preempted_by: Option<Ballot>,
     /// The decisions that the leader's commanders have sent, kept in case a replica missed one.
     pub decisions: SharedMap<Slot, CommandId>,
