@@ -76,11 +76,16 @@ pub(super) fn sample_page(page: usize) -> Tui {
     tui
 }
 
-/// Opens frame `frame` of slide `page`, both counted from 1. Each Page Down shows the next frame.
-pub(super) fn slide(page: usize, frame: usize) -> Tui {
-    let mut slides = Session::lesson(&lesson("slides")).unwrap();
-    slides.go_to_page(page);
-    let mut tui = Tui::of(slides);
+/// Opens page `number`, counted from 1, of the built-in lesson `id`.
+pub(super) fn page(id: &str, number: usize) -> Tui {
+    let mut session = Session::lesson(&lesson(id)).unwrap();
+    session.go_to_page(number);
+    Tui::of(session)
+}
+
+/// Opens frame `frame` of slide `number`, both counted from 1. Each Page Down shows the next frame.
+pub(super) fn slide(number: usize, frame: usize) -> Tui {
+    let mut tui = page("slides", number);
     tui.repeat("page-down", frame - 1);
     tui
 }

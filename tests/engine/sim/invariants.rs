@@ -1,4 +1,5 @@
-//! The invariants catch injected bugs in random runs. For correct Paxos, see `properties.rs`.
+//! The invariants catch injected bugs in random runs, and are right in some scripted corner cases.
+//! For random runs of correct Paxos, see `properties.rs`.
 
 use paxoscope::engine::protocol::{Bug, Cluster, LeaderId, Op, ProtocolOptions, Slot};
 use paxoscope::engine::sim::{Action, CommandArgument, DirectProposal, Invariant, Setup, State};

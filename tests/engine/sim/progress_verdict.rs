@@ -1,6 +1,6 @@
-//! [`Progress`] predicts by rules whether a cluster can decide a new command or is stuck. These
-//! tests compare that verdict with what happens in timed mode, whose clock never consults the
-//! verdict.
+//! [`Progress`] predicts by rules whether a cluster can decide a new command or is stuck. Some
+//! of these tests compare that verdict with what happens in timed mode, whose clock never consults
+//! the verdict. The others pin it down in scripted corner cases.
 
 use std::time::Duration;
 

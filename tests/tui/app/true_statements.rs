@@ -10,7 +10,6 @@ use paxoscope::tui::app::Session;
 
 use super::timed_mode::play_for_seconds;
 use crate::common::screen::{Tui, lesson};
-use crate::tui::fixtures;
 use crate::tui::fixtures::{DrawnScreen, for_each_lesson_frame, sandbox, sandbox_after, slide};
 
 /// Opens the scenario with these RON `fields`.
@@ -387,16 +386,16 @@ fn leaders_stop_competing_once_their_timeouts_have_adapted() {
 
 #[test]
 fn retrying_at_once_is_credited_to_the_pseudocode_because_the_paper_advises_against_it() {
-    fixtures::sandbox().press("D > > > >").shows("retry at once, as in the pseudocode.");
+    sandbox().press("D > > > >").shows("retry at once, as in the pseudocode.");
 }
 
 #[test]
 fn finished_experiment_names_the_replica_that_lacks_a_decision() {
-    let mut tui = fixtures::slide(37, 1);
+    let mut tui = slide(37, 1);
     tui.press("d 3 > >").shows("R2 has missed slot 1's decision").does_not_show("Nothing is left");
 }
 
 #[test]
 fn resend_counts_the_receivers_that_have_no_box() {
-    fixtures::slide(11, 1).press("d 1 space").shows("resends p1a(0.1) to 3 nodes.");
+    slide(11, 1).press("d 1 space").shows("resends p1a(0.1) to 3 nodes.");
 }

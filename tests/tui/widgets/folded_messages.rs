@@ -1,8 +1,8 @@
 //! How a *crowd*, a large number of messages in flight, is drawn.
 //!
 //! A message is normally written out as a *label*, such as `3▾ L0 p1a(0.0)`. In a crowd, most
-//! labels at the acceptors *fold* into *dots*, such as `3●`. The *digit* is the key that delivers
-//! the message.
+//! labels at the acceptors *fold* into *dots*, such as `3●`, or `3● L0 p1a` if a dot is alone. The
+//! *digit* is the key that delivers the message.
 
 use itertools::Itertools;
 use paxoscope::engine::protocol::ProcessId;

@@ -3,10 +3,9 @@
 use std::collections::BTreeSet;
 
 use paxoscope::engine::protocol::ProcessId;
-use paxoscope::tui::app::Session;
 
-use crate::common::screen::{Tui, lesson};
-use crate::tui::fixtures::{DrawnScreen, for_each_sampled_lesson_frame, sandbox};
+use crate::common::screen::Tui;
+use crate::tui::fixtures::{DrawnScreen, for_each_sampled_lesson_frame, page, sandbox};
 
 /// What a frame shows, apart from where.
 #[derive(PartialEq, Debug)]
@@ -51,10 +50,8 @@ fn every_frame_shows_at_22_and_23_rows_what_it_shows_at_24() {
         }
     };
     // These have no row to spare, so the sample of a debug build must not miss them.
-    for (id, page) in [("slides", 3), ("slides", 4), ("slides", 29), ("safety", 10)] {
-        let mut session = Session::lesson(&lesson(id)).unwrap();
-        session.go_to_page(page);
-        check(&mut Tui::of(session));
+    for (id, number) in [("slides", 3), ("slides", 4), ("slides", 29), ("safety", 10)] {
+        check(&mut page(id, number));
     }
     for_each_sampled_lesson_frame(check);
     assert!(losses.is_empty(), "{}", losses.join("\n"));

@@ -13,9 +13,9 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::{Color, Style};
 
-use crate::common::screen::{Tui, lesson};
+use crate::common::screen::Tui;
 use crate::tui::fixtures::{
-    DrawnScreen, cluster, continue_at_random, for_each_sampled_lesson_frame, sandbox, slide,
+    DrawnScreen, cluster, continue_at_random, for_each_sampled_lesson_frame, page, sandbox, slide,
 };
 use crate::{full_case_count, reduced_in_debug_build, sample_in_debug_build, seeds};
 
@@ -287,12 +287,6 @@ fn arrow_of_a_lone_reply_stays_in_place_when_it_is_delivered() {
     let [in_flight, delivered] =
         [11, 12].map(|number| DrawnScreen::of(&slide(number, 1)).lane_cells("▲"));
     assert_eq!(in_flight, delivered);
-}
-
-fn page(id: &str, number: usize) -> Tui {
-    let mut session = Session::lesson(&lesson(id)).unwrap();
-    session.go_to_page(number);
-    Tui::of(session)
 }
 
 /// Asserts that the last step sent three messages, and that each has a wire.
