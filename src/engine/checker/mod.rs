@@ -10,8 +10,8 @@
 //!   elections. It supports every goal and finds a shortest run, but is too slow for all but small
 //!   cases.
 //!
-//! The check's result is a [`Verdict`], which [`VerdictWriter`] puts into English. It gives
-//! up after a fixed amount of work. To set the limits or the faults yourself, run a search directly.
+//! The check's result is a [`Verdict`], which [`VerdictWriter`] puts into English. The check
+//! gives up after a fixed amount of work. To set the limits or the faults, run a search directly.
 //!
 //! # Example
 //!

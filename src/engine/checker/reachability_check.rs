@@ -54,7 +54,10 @@ pub enum Outage {
 ///
 /// It makes up the commands that it needs, and ignores the workload of the state that it starts from.
 ///
-/// If [`BallotSearch::new`] doesn't support the goal, the check tries only deliveries, two elections
+/// Its [`BallotSearch`] gives up after a few seconds' worth of work, and rules a goal out only in
+/// [plain Paxos](is_plain_paxos).
+///
+/// Where [`BallotSearch::new`] returns `None`, the check tries only deliveries, two elections
 /// and one client's request, in at most 40,000 states. A goal that needs a fault, such as "A0 is
 /// down", is then [`Verdict::Inconclusive`]. Use a [`BreadthFirstSearch`] with a [`Budget`] for that.
 #[derive(Debug)]

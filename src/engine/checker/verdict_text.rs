@@ -41,7 +41,8 @@ pub struct VerdictText {
     /// The verdict with its reason or its qualifications.
     pub summary: String,
     /// For a "Yes" to a [`Goal::HighestPValues`] in [plain Paxos](is_plain_paxos), one line per
-    /// ballot of the run, with the step index of the ballot's last vote. Otherwise it is empty.
+    /// ballot that gets a vote in the first slot, with the step index of its last vote. Otherwise it
+    /// is empty.
     pub ballot_lines: Vec<(usize, String)>,
     /// If the goal lists the acceptors' highest votes, a sentence on what is chosen after the run.
     /// A second sentence says what a higher ballot then proposes, if those votes determine that.

@@ -54,7 +54,7 @@ impl World {
     fn submit_new_command(&mut self, client: ClientId, op: &Op) -> ApplyResult {
         self.require_up(client.into())?;
         self.require_valid_new_command(op)?;
-        // The workload is the list of requests that the model checker may submit, in order.
+        // The workload is the list of requests that a breadth-first search may submit, in order.
         if let Some(next) = self.next_workload_request()
             && next.client == client
             && next.op == *op

@@ -35,7 +35,7 @@ pub struct World {
     pub(crate) network: Network,
     pub(crate) partition: Option<Partition>,
     slow_machines: BTreeSet<Machine>,
-    /// The requests that the model checker and random runs may submit, in this order.
+    /// The requests that a breadth-first search and random runs may submit, in this order.
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) next_workload_index: usize,
