@@ -4,7 +4,7 @@
 use super::ViewOptions;
 use crate::engine::protocol::{
     AcceptorId, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch, LeaderId,
-    PhaseRequest, ProcessId, Slot,
+    ProcessId, Slot,
 };
 use crate::engine::sim::{Action, Envelope, Step};
 
@@ -22,7 +22,7 @@ pub enum Milestone {
     /// The leader of this ballot learned of a higher one, and gave up its own.
     Preempted(Ballot),
     /// An acceptor refused a p1a or p2a with this ballot, while the ballot's leader still used it
-    /// and was waiting for the reply.
+    /// and was waiting for the reply. No earlier rejection was about to preempt that ballot.
     Rejection(AcceptorId, Ballot),
     /// A command was decided for a slot, and no replica knew that decision yet.
     Decision(Slot, CommandId),
@@ -97,16 +97,17 @@ impl Milestone {
             return None;
         };
         let requested = sent.message.request_ballot()?;
-        let leader = &step.before.world.leader(requested.leader)?.state;
+        let world = &step.before.world;
+        let leader = &world.leader(requested.leader)?.state;
         let is_still_in_ballot =
             leader.ballot_num == requested && leader.is_active_or_campaigning();
-        // A late p2a may be rejected after its commander has exited. The leader ignores that reply.
-        let is_awaited = match sent.message.request_made_or_answered()? {
-            PhaseRequest::P1a(ballot) => leader.scouts.contains_key(&ballot),
-            PhaseRequest::P2a(pvalue) => leader.commanders.contains_key(&pvalue),
-        };
-        (is_still_in_ballot && is_awaited && sent.message.is_rejection())
-            .then_some(Self::Rejection(acceptor, requested))
+        if !sent.message.is_rejection() || !is_still_in_ballot || world.is_late_reply(sent) {
+            return None;
+        }
+        // In a duel, every acceptor rejects the ballot before the first rejection arrives.
+        let will_preempt = |reply| !world.is_held(reply) && !world.is_late_reply(reply);
+        let is_first = !world.rejections_of(requested).any(will_preempt);
+        is_first.then_some(Self::Rejection(acceptor, requested))
     }
 
     fn new_decision(step: &Step, branch: &HandlerBranch) -> Option<Self> {

@@ -9,10 +9,11 @@ use std::sync::Arc;
 
 use imbl::OrdMap;
 use itertools::Itertools;
+use rustc_hash::FxHashMap;
 
 use super::digits::Digits;
 use super::rows::LabelRows;
-use crate::engine::protocol::{Leader, Message, OnPreempted, ProcessId};
+use crate::engine::protocol::{Message, OnPreempted, ProcessId};
 use crate::engine::sim::{Envelope, Step, World, in_order_to_ask};
 
 /// A message in flight. Identical copies count as one message.
@@ -35,18 +36,16 @@ pub(super) struct MessageQueue {
     pub(super) rows: LabelRows,
 }
 
-/// The priority of the messages from one process to another. Earlier variants are delivered first.
+/// The priority of a *link*: of all messages from one process to another, which therefore stay in
+/// order. Earlier variants are delivered first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum LinkPriority {
-    /// From an acceptor to a leader in phase 1.
+    /// From an acceptor to a leader whose election is under way.
     ElectionReply,
-    /// From a leader in phase 1 to an acceptor.
-    ElectionRequest,
-    /// From an acceptor to a leader that doesn't know that it has been replaced. If that leader got
-    /// another proposal first, its doomed `p2a` messages would pile up.
-    PreemptionReply,
     /// From such a leader to an acceptor.
-    PreemptionRequest,
+    ElectionRequest,
+    /// A link that carries a rejection, so that a preemption follows right on its cause.
+    Rejection,
     Ordinary,
     /// An ordinary request to an acceptor. It comes late, so that the reply to one request is
     /// delivered before the next request. That keeps few messages in flight.
@@ -56,31 +55,40 @@ enum LinkPriority {
 }
 
 impl LinkPriority {
-    /// Returns the priority of a link, given the [`current`](World::current_leader) leader.
-    fn of(from: ProcessId, to: ProcessId, world: &World, current: Option<&Leader>) -> Self {
-        use ProcessId::{Acceptor, Leader};
-        let is_scouting = |leader| world.leader_state(leader).is_scouting();
-        let is_left_out =
-            |acceptor| world.promised_ballot(acceptor) < current.map(|current| current.ballot_num);
-        // A duel goes on only if the loser is rejected before the winner has its votes.
+    fn of(from: ProcessId, to: ProcessId, world: &World) -> Self {
+        let (leader, is_request) = match (from, to) {
+            (ProcessId::Leader(id), ProcessId::Acceptor(_)) => (world.leader_state(id), true),
+            (ProcessId::Acceptor(_), ProcessId::Leader(id)) => (world.leader_state(id), false),
+            _ => return Self::Ordinary,
+        };
+        let carries = |matches: fn(&Message) -> bool| {
+            world.network().find_on_link(from, to, matches).is_some()
+        };
+        let carries_phase1 =
+            carries(|message| matches!(message, Message::P1a { .. } | Message::P1b { .. }));
         let is_duel = world.context().options.on_preempted == OnPreempted::Rescout;
-        let is_replaced = |leader| !is_duel && current.is_some_and(|current| current.id != leader);
-        let is_outdated = |leader| is_replaced(leader) && world.leader_state(leader).active;
-        let is_current_in_phase2 = current.is_some_and(|current| !current.commanders.is_empty());
-        match (from, to) {
-            (Acceptor(_), Leader(leader)) if is_scouting(leader) => Self::ElectionReply,
-            (Leader(leader), Acceptor(_)) if is_scouting(leader) => Self::ElectionRequest,
-            (_, Acceptor(acceptor)) if is_left_out(acceptor) => Self::Leftover,
-            (Acceptor(_), Leader(leader)) | (Leader(leader), Acceptor(_))
-                if is_replaced(leader) && is_current_in_phase2 =>
-            {
-                Self::Leftover
-            }
-            (Acceptor(_), Leader(leader)) if is_outdated(leader) => Self::PreemptionReply,
-            (Leader(leader), Acceptor(_)) if is_outdated(leader) => Self::PreemptionRequest,
-            (_, Acceptor(_)) => Self::ToAcceptor,
-            _ => Self::Ordinary,
+        // In a duel, an election goes on after the win, until all acceptors have adopted its ballot.
+        if leader.is_scouting() || is_duel && carries_phase1 {
+            return if is_request { Self::ElectionRequest } else { Self::ElectionReply };
         }
+        // In a duel, the first rejection starts an election. The old ballot's other requests would
+        // then be rejected in the middle of it, so they go first.
+        if !is_duel && carries(Message::is_rejection) {
+            return Self::Rejection;
+        }
+
+        // A candidate is no successor yet: behind a partition, it may never win.
+        let successor =
+            world.current_leader().filter(|other| other.active && other.id != leader.id);
+        // A duel goes on only if the loser is rejected before the winner has its votes.
+        let waits_for_successor =
+            !is_duel && successor.is_some_and(|successor| !successor.commanders.is_empty());
+        if waits_for_successor || is_request && carries_phase1 {
+            return Self::Leftover;
+        }
+        // If an outdated leader got more proposals first, its doomed p2a messages would pile up.
+        let is_outdated = leader.active && successor.is_some();
+        if is_request && !is_outdated { Self::ToAcceptor } else { Self::Ordinary }
     }
 }
 
@@ -138,10 +146,13 @@ impl MessageQueue {
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
         let deliverable =
             self.messages.values().map(Arc::as_ref).filter(|envelope| !world.is_held(envelope));
-        let current = world.current_leader();
+        // Hundreds of messages may wait on one link, and its priority depends on all of them.
+        let mut priorities = FxHashMap::default();
         let most_urgent = deliverable.min_set_by_key(|&&Envelope { from, to, .. }| {
             let is_slow = world.is_slow(from) || world.is_slow(to);
-            (!world.is_up(from), is_slow, LinkPriority::of(from, to, world, current))
+            let priority =
+                priorities.entry((from, to)).or_insert_with(|| LinkPriority::of(from, to, world));
+            (!world.is_up(from), is_slow, *priority)
         });
         next_p1a_of_oldest_broadcast(&most_urgent, world).or(most_urgent.first().copied())
     }

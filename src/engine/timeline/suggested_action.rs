@@ -23,25 +23,28 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 
 /// Returns the next step of the default schedule. Steps that were undone have no effect on it.
 ///
-/// Messages are delivered in the following order of classes. Within a class the oldest goes first.
+/// The messages from one process to another form a *link*, and stay in order. Links are served in
+/// the following order of classes. Within a class, the oldest message goes first.
 ///
-/// 1. Messages between the acceptors and a leader in phase 1, replies before requests. Of the
+/// 1. Links between the acceptors and a leader in phase 1, replies before requests. Of the
 ///    acceptors that will make up its quorum, the one with the latest vote is asked last.
-/// 2. Other messages to leaders, replicas and clients.
-/// 3. Other messages to acceptors.
-/// 4. Messages to an acceptor that hasn't promised the ballot of the current leader.
-/// 5. Messages to or from a node that the user has slowed down, again in the order above.
-/// 6. Messages whose sender has crashed.
+/// 2. Links that carry a rejection.
+/// 3. Other links to leaders, replicas and clients, and from a leader that has been replaced but
+///    is still active.
+/// 4. Other links to acceptors.
+/// 5. What an election has left over: links that still carry a `p1a` and, while the winner is in
+///    phase 2, those between the acceptors and the other leaders.
+/// 6. Links to or from a node that the user has slowed down, again in the order above.
+/// 7. Links whose sender has crashed.
 ///
-/// Except in a duel, the messages between a replaced leader and the other acceptors are in class 4
-/// while the new leader is in phase 2. Then they come right after class 1, until the old leader is
-/// preempted.
+/// A duel has no classes 2 and 5, and any link that carries a `p1a` or a `p1b` is in class 1. So
+/// all acceptors adopt the new ballot, and then all reject the old one.
 ///
 /// Every message is delivered, even one that changes nothing. Only when none is deliverable does
 /// the schedule elect a leader, retransmit what was lost, or submit the next command. A failed
 /// leader is replaced only after a ping and a timeout.
 ///
-/// The messages of crashed senders (class 6) don't delay an election, though, so that the new
+/// The messages of crashed senders (class 7) don't delay an election, though, so that the new
 /// leader finds the votes as they were at the crash.
 ///
 /// The schedule never restarts a node or heals the network. A cluster is [stuck](Progress::Stuck)

@@ -6,13 +6,15 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use itertools::iproduct;
 use paxoscope::engine::narration::Milestone;
-use paxoscope::engine::protocol::{CommandId, Message, ProcessId};
+use paxoscope::engine::protocol::{Cluster, CommandId, Message, ProcessId};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{Action, ActionKind, Envelope};
 use paxoscope::tui::app::Session;
 
 use crate::common::screen::{Tui, lesson};
+use crate::tui::fixtures::cluster;
 use crate::{sample_in_debug_build, scaled_case_count};
 
 fn default_sandbox() -> Tui {
@@ -118,6 +120,72 @@ fn replaced_leader_is_preempted_right_after_the_winner_has_decided() {
 }
 
 #[test]
+fn rejection_that_the_user_provokes_preempts_at_the_next_press() {
+    let mut tui = default_sandbox();
+    tui.repeat("space", 65).press("e L 1 > 1").shows("A0 rejects p2a");
+    assert!(longest_log(&tui) > 1);
+    tui.press("space").shows("L0 is preempted");
+}
+
+#[test]
+fn rejection_waits_only_for_the_replies_ahead_of_it_on_its_link() {
+    let mut tui = default_sandbox();
+    tui.apply("elect L0; deliver all; propose L0 1 A; deliver L0>A0; propose L0 2 B");
+    tui.apply("elect L1; phase1 L1 A0 A1; deliver L0>A0").shows("A0 rejects p2a");
+    tui.press("space").shows("vote for ⟨0.0, 1, A⟩").press("space").shows("L0 is preempted");
+}
+
+#[test]
+fn candidate_that_cannot_win_does_not_stop_a_working_leader() {
+    let mut tui = default_sandbox();
+    tui.repeat("space", 24).apply("partition L1 | A0 A1").press("e L 1");
+    assert!(tui.press_until("space", 120, |tui| longest_log(tui) == 4).is_active(0));
+}
+
+#[test]
+fn in_a_duel_all_acceptors_adopt_and_then_all_reject() {
+    let mut tui = default_sandbox();
+    tui.press("D").press_until("space", 30, |tui| tui.text().contains("is preempted"));
+    for _ in 0..4 {
+        let round = (0..12).map(|_| {
+            let action = tui.press("space").run_tree().last_action().unwrap();
+            action.envelope().unwrap().message.kind().name()
+        });
+        assert_eq!(
+            round.collect::<Vec<_>>().join(" "),
+            "p2b p2b p1a p1b p1a p1b p1a p1b p2a p2a p2a p2b"
+        );
+        tui.shows("is preempted").shows("One rejection is enough.");
+    }
+}
+
+#[test]
+fn milestone_key_stops_only_at_the_first_rejection_of_a_ballot() {
+    let mut tui = default_sandbox();
+    tui.press("D").press_until(">", 10, |tui| tui.text().contains("is preempted"));
+    assert!(matches!(milestone(tui.press(">")), Some(Milestone::Elected(_))));
+    assert!(matches!(milestone(tui.press(">")), Some(Milestone::Rejection(..))));
+    assert!(matches!(milestone(tui.press(">")), Some(Milestone::Preempted(_))));
+}
+
+#[test]
+fn duel_is_endless_in_other_clusters_and_its_messages_do_not_pile_up() {
+    let separate =
+        iproduct!(3..=5, 2..=3).map(|(acceptors, leaders)| cluster(acceptors, leaders, 2));
+    let clusters = separate.chain((3..=5).map(|servers| Cluster::new_colocated(servers, 2)));
+    for (cluster, presses) in sample_in_debug_build(iproduct!(clusters, [0, 14, 30, 70])) {
+        let mut tui = Tui::sandbox(cluster);
+        let log = longest_log(tui.repeat("space", presses).press("D").repeat("space", 100));
+        assert_eq!(longest_log(tui.repeat("space", 300).shows("undecided")), log);
+        let oldest = tui.run_tree().messages_in_flight().next().unwrap();
+        assert!(
+            tui.step_number() - oldest.sent_at_step < 150,
+            "{cluster:?}, {presses}: {oldest:?}"
+        );
+    }
+}
+
+#[test]
 fn duel_starves_no_link() {
     for presses in [0, 15, 18] {
         let mut tui = default_sandbox();
@@ -197,9 +265,7 @@ fn timed_mode_starts_paused() {
 #[test]
 fn duel_lasts_until_the_user_ends_it() {
     let takeovers = ["", "> > p enter", "> > c L 0 > > r L 0", "e L 1 > e L 0"];
-    for (keys, presses) in
-        sample_in_debug_build(itertools::iproduct!(takeovers, [0, 3, 9, 14, 18, 25]))
-    {
+    for (keys, presses) in sample_in_debug_build(iproduct!(takeovers, [0, 3, 9, 14, 18, 25])) {
         let mut tui = default_sandbox();
         tui.press(keys).repeat("space", presses).press("f D");
         tui.shows("D ends it");
@@ -243,7 +309,7 @@ fn clicker_returns_to_the_slide_once_a_fault_has_played_out() {
 
 #[test]
 fn crash_of_replaced_acceptors_is_not_reported_as_a_stall() {
-    let cluster = paxoscope::engine::protocol::Cluster { standby: 3, ..Default::default() };
+    let cluster = Cluster { standby: 3, ..Default::default() };
     let mut tui = Tui::sandbox(cluster);
     tui.apply(
         "elect L0; deliver all; option window 1; reconfigure A3 A4 A5; deliver all; put k 1; \

@@ -229,7 +229,13 @@ fn two_elections_are_both_spelled_out_if_one_has_just_begun_and_the_other_moves_
 
 #[test]
 fn folded_rejection_does_not_read_as_a_vote_for_the_winner() {
-    sandbox().press("v end 2 space space").shows("2● ✗ rejects 0.0").shows("1● p2b→L0");
+    // Space would deliver the rejection at once if its leader weren't slow.
+    let mut tui = sandbox();
+    tui.press("v end 2")
+        .apply("slow L0")
+        .press("space space")
+        .shows("2● ✗ rejects 0.0")
+        .shows("1● p2b→L0");
 }
 
 #[test]

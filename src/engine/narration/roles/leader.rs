@@ -240,16 +240,19 @@ impl<'a> LeaderStepNarrator<'a> {
         if is_already_preempted(self.before, by) {
             return self.describe_ignored_reply("it is already preempted");
         }
-        let description = StepDescription {
-            text: format!("{id} is preempted by ballot {by}."),
-            summary: format!("{id} is preempted by ballot {by}"),
+        let shows_p1a = !view.hidden_messages.contains(&MessageKind::P1a);
+        let new_ballot = step.started_election_ballot().filter(|_| shows_p1a);
+        // If several acceptors have rejected the ballot, a preemption may seem to take a quorum.
+        let mut others = step.after.world.rejections_of(self.before.ballot_num);
+        let has_other_rejections = others.any(|rejection| view.shows_message(rejection));
+        let ending = match (new_ballot, has_other_rejections) {
+            (None, false) => ".",
+            (None, true) => ". One rejection is enough.",
+            (Some(ballot), false) => &format!(". It starts an election with ballot {ballot}."),
+            (Some(ballot), true) => &format!(" and tries {ballot}. One rejection is enough."),
         };
-        match step.started_election_ballot() {
-            Some(ballot) if !view.hidden_messages.contains(&MessageKind::P1a) => {
-                description.with_sentence(&format!("It starts an election with ballot {ballot}."))
-            }
-            _ => description,
-        }
+        let summary = format!("{id} is preempted by ballot {by}");
+        StepDescription { text: format!("{summary}{ending}"), summary }
     }
 
     fn describe_sent_ping(self) -> StepDescription {

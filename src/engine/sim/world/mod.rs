@@ -14,11 +14,11 @@ pub use enabled_actions::NotEnabled;
 pub use reconfiguration::{AcceptorStatus, MembershipChange};
 
 use super::setup::{ClientRequest, Setup, SetupError, check_cluster, check_options};
-use super::{Machine, Network, Partition, Process, ProcessRef};
+use super::{Envelope, Machine, Network, Partition, Process, ProcessRef};
 use crate::engine::protocol::{
     Acceptor, AcceptorId, Ballot, Client, ClientId, Cluster, Command, CommandId, CommandName,
-    Configuration, Leader, LeaderId, LeaderStart, Op, Phase, ProcessId, ProtocolContext,
-    QuorumTally, Replica, ReplicaId, Slot,
+    Configuration, Leader, LeaderId, LeaderStart, Op, Phase, PhaseRequest, ProcessId,
+    ProtocolContext, QuorumTally, Replica, ReplicaId, Slot,
 };
 
 /// The state of every process and of the network. Cloning is cheap.
@@ -255,6 +255,30 @@ impl World {
         ids.map(|id| self.leader_state(id))
             .filter(|leader| leader.is_active_or_campaigning())
             .max_by_key(|leader| leader.ballot_num)
+    }
+
+    /// Returns `true` if `envelope` is a `p1b` or a `p2b` whose scout or commander has exited. A
+    /// correct leader ignores such a reply, even if it is a rejection.
+    pub(crate) fn is_late_reply(&self, envelope: &Envelope) -> bool {
+        let ProcessId::Leader(id) = envelope.to else {
+            return false;
+        };
+        let leader = self.leader_state(id);
+        match envelope.message.request_made_or_answered() {
+            Some(PhaseRequest::P1a(ballot)) => !leader.scouts.contains_key(&ballot),
+            Some(PhaseRequest::P2a(pvalue)) => !leader.commanders.contains_key(&pvalue),
+            None => false,
+        }
+    }
+
+    /// Returns the replies in flight that reject `ballot` for a higher one.
+    pub(crate) fn rejections_of(&self, ballot: Ballot) -> impl Iterator<Item = &Envelope> {
+        let replies = self.cluster().acceptors().flat_map(move |acceptor| {
+            self.network().messages_on_link(acceptor.into(), ballot.leader.into())
+        });
+        replies.filter(move |Envelope { message, .. }| {
+            message.request_ballot() == Some(ballot) && message.ballot() > Some(ballot)
+        })
     }
 
     /// Returns `true` if a message from `from` can get to `to`: `to` is up, and the link works.
