@@ -16,6 +16,7 @@ use paxoscope::engine::timeline::RunTree;
 use paxoscope::tui::widgets;
 use ratatui::buffer::Cell;
 use ratatui::layout::{Margin, Rect};
+use ratatui::style::Color;
 
 use crate::common::random_run::Schedule;
 use crate::common::screen::{Tui, lesson};
@@ -472,7 +473,7 @@ fn narrow_line_of_a_client_keeps_its_response_which_survives_saving() {
 }
 
 #[test]
-fn digits_of_a_task_look_like_keys_and_a_replaced_proposal_keeps_its_colors() {
+fn digits_of_a_task_look_like_keys_and_a_replaced_proposal_is_black_on_yellow() {
     let cell_at = |tui: &Tui, text: &str| {
         let (buffer, _) = tui.draw();
         let mut runs = buffer.content.windows(text.chars().count());
@@ -481,8 +482,8 @@ fn digits_of_a_task_look_like_keys_and_a_replaced_proposal_keeps_its_colors() {
     };
     let mut tui = introduction_at("fool a careful leader");
     assert_ne!(cell_at(&tui, "1▴ p1b").bg, cell_at(&tui, " p1b").bg);
-    let bobs_color = cell_at(&tui, "Bob⟩").fg;
-    assert_eq!(cell_at(tui.press("3 2"), "Bob → Ann").fg, bobs_color);
+    let replaced = cell_at(tui.press("3 2"), "Bob → Ann");
+    assert_eq!((replaced.fg, replaced.bg), (Color::Indexed(16), Color::Indexed(226)));
 }
 
 #[test]

@@ -10,7 +10,7 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-use ratatui::style::{Style, Stylize};
+use ratatui::style::Style;
 use ratatui::text::Line;
 
 use crate::engine::sim::ProcessField;
@@ -21,7 +21,7 @@ use crate::tui::widgets::text::{
     display_width, first_fitting_text, highlight_notation, highlight_notation_as_chosen,
 };
 use crate::tui::widgets::theme::{
-    BOLD, DIM, PLAIN, SELECTED, command_colors, reversed_keeping_fill,
+    BOLD, DIM, PLAIN, SELECTED, WARNING_FILL, command_colors, reversed_keeping_fill,
 };
 
 /// A field of a process, with at most one emphasized value.
@@ -128,10 +128,10 @@ impl<'a> StyledField<'a> {
             ProcessField::Log | ProcessField::Decisions => {
                 highlight_notation_as_chosen(text, style)
             }
-            // One election may replace several proposals, as in `⟨1, Bob → Ann⟩`. Reverse video would
-            // single out one of them, and hide the colors of its names.
+            // `⟨1, B → A⟩` is the point of phase 1. In reverse video, it would stand out less than the
+            // p2a messages below it.
             ProcessField::Proposals if text.contains('→') => {
-                highlight_notation(text, BOLD).into_iter().map(Stylize::underlined).collect()
+                highlight_notation(text, WARNING_FILL)
             }
             _ => highlight_notation(text, style),
         }
