@@ -13,7 +13,7 @@ use crate::engine::timeline::link;
 fn giveaways(scene: &Scene<'_>) -> Vec<&'static str> {
     let picture = &scene.picture;
     let is_marked_as_rejection = |message: &MessageView<'_>| {
-        message.rejected_ballot.or(scene.history.rejected_ballot(message.envelope)).is_some()
+        message.rejection.or(scene.history.rejection(message.envelope, None)).is_some()
     };
     let mut tallies = picture.nodes.iter().flat_map(|node| &node.tally);
     let giveaways = [

@@ -7,7 +7,8 @@ use super::{
     Action, ClientRequest, Envelope, Event, History, Monitor, NotEnabled, Setup, SetupError, World,
 };
 use crate::engine::protocol::{
-    AcceptorId, Ballot, HandlerBranch, LeaderBranch, Message, ProcessId,
+    AcceptorId, Ballot, CommanderBranch, HandlerBranch, LeaderBranch, Message, ProcessId,
+    ScoutBranch,
 };
 
 /// A state of a run: the cluster, plus the votes, decisions and violations so far. Cloning is
@@ -150,6 +151,18 @@ impl Step {
     /// Figure 7.
     pub fn starts_election_on_preemption(&self) -> bool {
         matches!(self.action, Action::Deliver(_)) && self.started_election_ballot().is_some()
+    }
+
+    /// Returns `true` if a leader ignores a `p1b` or a `p2b` because its scout or commander has
+    /// exited. An injected bug may make it count such a reply instead.
+    pub fn ignores_late_reply(&self) -> bool {
+        self.handler_branches().any(|branch| {
+            matches!(
+                branch,
+                HandlerBranch::Scout(ScoutBranch::P1bWithoutScout { .. })
+                    | HandlerBranch::Commander(CommanderBranch::P2bWithoutCommander { .. })
+            )
+        })
     }
 
     /// Returns `true` if an acceptor rejects a p2a only because it has not adopted that ballot yet.

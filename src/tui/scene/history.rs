@@ -8,8 +8,9 @@ use std::time::Duration;
 
 use super::disclosure::{DetailLevel, Disclosure, Spoiler};
 use super::input::{SceneInput, ScreenKind};
+use super::picture::Rejection;
 use crate::engine::narration::{ViewOptions, VoteGrid, describe_violation};
-use crate::engine::protocol::{Ballot, Slot};
+use crate::engine::protocol::Slot;
 use crate::engine::sim::{Envelope, Step, Violation, World};
 use crate::engine::timeline::RunTree;
 
@@ -50,9 +51,19 @@ impl<'a> RunHistory<'a> {
         self.run.world()
     }
 
-    /// Returns the ballot that `envelope` rejects, unless that could give away a question's answer.
-    pub fn rejected_ballot(&self, envelope: &Envelope) -> Option<Ballot> {
-        rejected_ballot(envelope).filter(|_| self.spoiler != Some(Spoiler::Answer))
+    /// Returns how `envelope` is marked in `step` or, without a step, now that it is in flight.
+    /// Returns `None` if it is no rejection, or if the mark could give away a question's answer.
+    pub fn rejection(&self, envelope: &Envelope, step: Option<&Step>) -> Option<Rejection> {
+        let rejection = match step {
+            Some(step) => Rejection::in_step(step, envelope),
+            None => Rejection::in_flight(self.world(), envelope),
+        };
+        rejection.filter(|_| self.spoiler != Some(Spoiler::Answer))
+    }
+
+    /// Returns the mark of the rejection that `step` sends, if it sends one.
+    pub fn rejection_sent_in(&self, step: &Step) -> Option<Rejection> {
+        step.sent_messages().find_map(|reply| self.rejection(reply, Some(step)))
     }
 
     /// Describes the invariants that `step` violated. A simplified screen mentions only agreement.
@@ -88,8 +99,4 @@ pub fn displayed_messages<'a>(
 /// Messages to such a process would pile up, so they are not drawn.
 pub(super) fn is_displayed(view: &ViewOptions, world: &World, envelope: &Envelope) -> bool {
     view.shows_message(envelope) && (world.is_up(envelope.to) || view.shows_process(envelope.to))
-}
-
-pub(super) fn rejected_ballot(Envelope { message, .. }: &Envelope) -> Option<Ballot> {
-    message.request_ballot().filter(|_| message.is_rejection())
 }

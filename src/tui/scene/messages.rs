@@ -9,9 +9,9 @@
 use itertools::{Itertools, chain};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::history::{is_displayed, rejected_ballot};
+use super::history::is_displayed;
 use super::input::SceneInput;
-use super::picture::{MessageState, MessageView, Prominence};
+use super::picture::{MessageState, MessageView, Prominence, Rejection};
 use super::story::{Highlight, Story, Subject};
 use crate::engine::protocol::{Ballot, Message, Phase, PhaseRequest, ProcessId};
 use crate::engine::sim::{Envelope, Step};
@@ -40,6 +40,10 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
     // With many messages in flight, one pass is much faster than a lookup for each message.
     let copies = world.network().messages_with_copy_counts();
     let duplicates: FxHashMap<_, _> = copies.filter(|(_, copies)| *copies > 1).collect();
+    let rejection = |envelope, state| match state {
+        MessageState::JustDelivered => Rejection::in_step(run.last_step()?, envelope),
+        _ => Rejection::in_flight(world, envelope),
+    };
     let base_view = |envelope, state| MessageView {
         envelope,
         state,
@@ -50,7 +54,7 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
         is_just_sent: false,
         is_next: false,
         is_subject_of_picture: state == MessageState::JustDelivered,
-        rejected_ballot: rejected_ballot(envelope).filter(|_| story.marks_rejections_and_quorums),
+        rejection: rejection(envelope, state).filter(|_| story.marks_rejections_and_quorums),
         digit: None,
         assigned_row: None,
         is_in_crowd: false,
@@ -83,7 +87,9 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
         _ => None,
     };
     chain(in_flight, lost)
-        .filter(|message| is_displayed(input.view, world, message.envelope))
+        .filter(|message| {
+            message.is_subject_of_picture || is_displayed(input.view, world, message.envelope)
+        })
         .chain(delivered)
         .collect()
 }

@@ -20,13 +20,14 @@
 //!   are left over from another ballot or phase. Free play spells out one ballot and phase, and
 //!   *folds* the rest into dots. They unfold while the user picks the messages to deliver by hand.
 
+use std::fmt;
 use std::time::Duration;
 
 use super::box_contents::{Tally, VisibleField};
 use crate::engine::protocol::{
     Ballot, Cluster, CommandId, Op, OpResult, ProcessId, QuorumTally, Slot,
 };
-use crate::engine::sim::{Envelope, FailureDetector, Notation, ProcessField, World};
+use crate::engine::sim::{Action, Envelope, FailureDetector, Notation, ProcessField, Step, World};
 use crate::engine::timeline::anchor_in_flight;
 
 /// The cluster as it is drawn.
@@ -209,8 +210,8 @@ pub struct MessageView<'a> {
     pub is_next: bool,
     /// Whether the picture is about it.
     pub is_subject_of_picture: bool,
-    /// The ballot that it rejects, unless that is hidden.
-    pub rejected_ballot: Option<Ballot>,
+    /// How it is marked if it is a rejection, unless the screen hides that.
+    pub rejection: Option<Rejection>,
     /// The digit key that delivers it.
     pub digit: Option<u8>,
     /// The row that its label keeps from step to step, among the labels at its anchor. It is an
@@ -221,6 +222,53 @@ pub struct MessageView<'a> {
     pub is_in_crowd: bool,
     /// The virtual time until it arrives, in timed mode.
     pub time_to_arrival: Option<Duration>,
+}
+
+/// How a rejection is marked. `Display` gives the note that follows the message.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Rejection {
+    /// It rejects this ballot, and a scout or a commander handles it. It is red.
+    Awaited(Ballot),
+    /// Its scout or commander has exited, so it can't preempt the leader. It is gray.
+    Late,
+    /// It was late, and the leader has ignored it. It is gray too.
+    Ignored,
+}
+
+impl Rejection {
+    /// Returns the mark of `envelope`, which is in flight in `world`, or `None` if it rejects nothing.
+    pub(super) fn in_flight(world: &World, envelope: &Envelope) -> Option<Self> {
+        let awaited = Self::awaited(envelope)?;
+        Some(if world.is_late_reply(envelope) { Self::Late } else { awaited })
+    }
+
+    /// Like [`Self::in_flight`], for a message that `step` sends, delivers or loses.
+    pub(super) fn in_step(step: &Step, envelope: &Envelope) -> Option<Self> {
+        if !matches!(&step.action, Action::Deliver(delivered) if delivered == envelope) {
+            return Self::in_flight(&step.before.world, envelope);
+        }
+        let awaited = Self::awaited(envelope)?;
+        Some(if step.ignores_late_reply() { Self::Ignored } else { awaited })
+    }
+
+    fn awaited(Envelope { message, .. }: &Envelope) -> Option<Self> {
+        message.request_ballot().filter(|_| message.is_rejection()).map(Self::Awaited)
+    }
+
+    /// Returns `true` unless a scout or a commander handles the rejection.
+    pub const fn is_late(self) -> bool {
+        matches!(self, Self::Late | Self::Ignored)
+    }
+}
+
+impl fmt::Display for Rejection {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Awaited(ballot) => write!(f, "rejects {ballot}"),
+            Self::Late => f.write_str("late"),
+            Self::Ignored => f.write_str("late, ignored"),
+        }
+    }
 }
 
 /// The state of a message.
@@ -270,7 +318,12 @@ impl MessageView<'_> {
 
     /// Returns `true` if the message is marked as a rejection.
     pub const fn is_rejection(&self) -> bool {
-        self.rejected_ballot.is_some()
+        self.rejection.is_some()
+    }
+
+    /// Returns `true` if the message is marked as a rejection that its leader doesn't wait for.
+    pub fn is_late_rejection(&self) -> bool {
+        self.rejection.is_some_and(Rejection::is_late)
     }
 
     /// Returns `true` if the message can be delivered now.

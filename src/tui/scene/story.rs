@@ -148,13 +148,15 @@ impl<'a> Story<'a> {
         self.step.and_then(Milestone::of).is_some()
     }
 
-    /// Returns what to highlight. A delivered rejection comes first, if rejections are marked.
+    /// Returns what to highlight. A delivered rejection comes first, if it is marked in red.
     /// Otherwise, a page highlights what was just sent, and an interactive screen what moves next.
     /// At a milestone, free play looks back instead, to the message that brought it about.
     pub(super) fn highlight(&self) -> Highlight {
         match self.subject {
             Some(Subject::Delivered(reply))
-                if self.marks_rejections_and_quorums && reply.message.is_rejection() =>
+                if self.marks_rejections_and_quorums
+                    && reply.message.is_rejection()
+                    && !self.step.is_some_and(Step::ignores_late_reply) =>
             {
                 Highlight::Subject
             }
@@ -187,7 +189,12 @@ fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
     if is_from_acceptor(delivered) && !input.view.shows_process(delivered.from) {
         return None;
     }
-    let reply = just_sent_messages(input).into_iter().find(|sent| is_from_acceptor(sent));
+    // A page that hides p2b still says "A0 rejects", so that reply is drawn for one step.
+    let is_drawn = |reply: &&Envelope| {
+        reply.message.is_rejection() || is_displayed(input.view, input.run.world(), reply)
+    };
+    let sent = input.run.last_step()?.messages_put_in_flight();
+    let reply = sent.filter(|sent| is_from_acceptor(sent)).find(is_drawn);
     Some(reply.map_or(Subject::Delivered(delivered), Subject::InFlight))
 }
 

@@ -29,7 +29,8 @@ use super::sequence::in_panel::{sequence_diagram_lines, step_number_span};
 use super::sequence::on_page;
 use super::text::{
     display_width, draw_lines, first_fitting_text, format_seconds, heading_line,
-    highlight_notation, pad_to_width, tab_areas, tab_bar_widget, wrap_with_hanging_indent,
+    highlight_notation, pad_to_width, rejection_style, tab_areas, tab_bar_widget,
+    wrap_with_hanging_indent,
 };
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 use super::{ClickAreas, theme};
@@ -249,8 +250,10 @@ fn step_summary_lines(
     let lines = steps.map(|(number, step)| {
         let mut line = Line::from_iter([step_number_span(history.run, number), Span::raw(" ")]);
         let mut messages = step.sent_messages().chain(step.action.envelope());
-        if messages.any(|envelope| history.rejected_ballot(envelope).is_some()) {
-            line.push_span(Span::styled("✗ ", FAULT));
+        if let Some(rejection) =
+            messages.find_map(|envelope| history.rejection(envelope, Some(step)))
+        {
+            line.push_span(Span::styled("✗ ", rejection_style(rejection)));
         }
         let summary =
             truncate(&summarize_step(view, step), width.saturating_sub(line.width() as u16));

@@ -23,6 +23,7 @@ use crate::engine::protocol::{Ballot, LeaderId, ProcessId};
 use crate::engine::sim::{Envelope, Notation};
 use crate::engine::wording::{first_that_fits, truncate};
 use crate::lesson::format::{SpanStyle, StyledSpan, parse_markdown};
+use crate::tui::scene::picture::Rejection;
 
 /// The marker of a list item.
 const BULLET: &str = "• ";
@@ -293,11 +294,16 @@ fn token_style(token: &str, style: Style, command_style: CommandStyle) -> Style 
     leader_for_word(token).map_or(style, |leader| style.patch(theme::leader_style(leader)))
 }
 
-/// Returns the style of the arrow or dot of `envelope`: red if it has a `rejected_ballot`, and
-/// otherwise the color of the ballot that it carries.
-pub(super) fn message_style(envelope: &Envelope, rejected_ballot: Option<Ballot>) -> Style {
-    match (rejected_ballot, envelope.message.ballot()) {
-        (Some(_), _) => theme::FAULT,
+/// Returns the style of a rejection's text, arrow and cross.
+pub(super) const fn rejection_style(rejection: Rejection) -> Style {
+    if rejection.is_late() { theme::LATE_REJECTION } else { theme::FAULT }
+}
+
+/// Returns the style of the arrow or dot of `envelope`: that of its `rejection`, and otherwise the
+/// color of the ballot that it carries.
+pub(super) fn message_style(envelope: &Envelope, rejection: Option<Rejection>) -> Style {
+    match (rejection, envelope.message.ballot()) {
+        (Some(rejection), _) => rejection_style(rejection),
         (None, Some(ballot)) => theme::leader_style(ballot.leader),
         (None, None) => theme::PLAIN,
     }

@@ -39,7 +39,8 @@ pub(super) const SUCCESS_FILL: Style = bold_on_background(WHITE, GREEN);
 pub(super) const VIOLATION: Style = bold_on_background(WHITE, VIOLATION_BACKGROUND);
 /// The header's verdict that the cluster is stuck.
 pub(super) const STUCK_FILL: Style = bold_on_background(WHITE, STUCK_BACKGROUND);
-/// The header's verdict that leaders are dueling, or that progress is at risk.
+/// The header's verdict that leaders are dueling or that progress is at risk, and a proposal that
+/// phase 1 has just replaced.
 pub(super) const WARNING_FILL: Style = bold_on_background(BLACK, WARNING_BACKGROUND);
 
 /// The top row of a lesson's page, and the title of a popup.
@@ -53,6 +54,9 @@ pub(super) const KEYCAP: Style = bold_on_background(BLACK, Color::Indexed(252));
 
 /// A highlighted message that rejects a ballot.
 pub(super) const REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(124));
+/// A rejection that comes too late to preempt its leader, and the same when it is highlighted.
+pub(super) const LATE_REJECTION: Style = PLAIN.fg(GRAY);
+pub(super) const LATE_REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(242));
 /// A fill that belongs to no ballot. It is slate blue, because gray would look like reverse video.
 pub(super) const NEUTRAL_FILL: Style = bold_on_background(WHITE, Color::Indexed(60));
 

@@ -15,6 +15,7 @@ mod messages;
 mod page_layout;
 mod page_panels;
 mod popups;
+mod rejections;
 mod sequence_diagram;
 mod short_screens;
 mod snapshots;

@@ -135,8 +135,11 @@ fn code_panel_leaves_a_false_condition_unmarked_and_aligns_the_values() {
 #[test]
 fn drop_prompt_suggests_the_highlighted_message() {
     for_each_lesson_frame(|tui| {
-        let messages = tui.scene().picture.messages;
-        let mut in_flight = messages.iter().filter(|message| message.is_in_flight());
+        let scene = tui.scene();
+        // A rejection of a hidden kind is drawn for one step, but can't be picked.
+        let mut in_flight = scene.picture.messages.iter().filter(|message| {
+            message.is_in_flight() && scene.history.view.shows_message(message.envelope)
+        });
         let highlighted = in_flight.find(|message| message.prominence == Prominence::Highlighted);
         if let Some(envelope) = highlighted.map(|message| message.envelope.clone()) {
             assert_eq!(tui.press("d").next_message(), Some(&envelope));

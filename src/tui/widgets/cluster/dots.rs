@@ -205,7 +205,7 @@ impl<'a> DotRow<'a> {
             return;
         }
         for MessageLabel { message, .. } in labels {
-            let dot = Span::styled("●", message_style(message.envelope, message.rejected_ballot));
+            let dot = Span::styled("●", message_style(message.envelope, message.rejection));
             self.pieces.push((dot, Some(message.envelope)));
         }
     }

@@ -6,7 +6,7 @@
 //!
 //! Its parts are the digit (`2`), the arrowhead (`▴`), the cross of a rejection (`✗`), the
 //! *ends*, which are its sender and receiver (`A0→L0`), the *contents* (`p2b(0.1, 1)`), the number
-//! of copies (`×2`), the *note* (`rejects 0.0`, `held` or `lost`) and the *tag* (`next`).
+//! of copies (`×2`), the *note* (`rejects 0.0`, `late`, `held` or `lost`) and the *tag* (`next`).
 //! [`MessageLabel::wordings`] lists the order in which a narrow label drops these parts.
 //!
 //! The digit is the key that delivers the message. A *held* message can't be delivered, because its
@@ -23,7 +23,9 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Detail, Envelope, Notation};
 use crate::engine::wording::truncate;
 use crate::tui::app::ClickTarget;
-use crate::tui::scene::picture::{ClusterPicture, MessageState, MessageView, Prominence};
+use crate::tui::scene::picture::{
+    ClusterPicture, MessageState, MessageView, Prominence, Rejection,
+};
 use crate::tui::widgets::text::{display_width, highlight_notation, message_style};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN, REJECTION_FILL, SELECTED};
 use crate::tui::widgets::{ClickAreas, theme};
@@ -107,7 +109,7 @@ pub(super) struct PlacedLabel {
 struct Wording {
     ends: NamedEnds,
     contents: Contents,
-    /// Whether to write the note: "rejects 0.0", "held" or "lost".
+    /// Whether to write the note: "rejects 0.0", "late", "held" or "lost".
     has_note: bool,
     /// Whether a space follows the arrowhead.
     has_space_after_arrowhead: bool,
@@ -261,8 +263,8 @@ impl MessageLabel<'_> {
     pub(super) fn words_for_dot(self) -> [String; 3] {
         let Envelope { from, to, .. } = self.message.envelope;
         // A rejection carries the winner's ballot, so its contents would read as a vote for that.
-        if let Some(ballot) = self.message.rejected_ballot {
-            return [format!(" ✗ rejects {ballot}"), format!(" ✗ to {to}"), " ✗".to_owned()];
+        if let Some(rejection) = self.message.rejection {
+            return [format!(" ✗ {rejection}"), format!(" ✗ to {to}"), " ✗".to_owned()];
         }
         let with_other_end = |text: &str| {
             if self.is_at_sender() { format!(" {text}→{to}") } else { format!(" {from} {text}") }
@@ -305,8 +307,8 @@ impl MessageLabel<'_> {
             _ => (None, text),
         };
         let style = self.style();
-        let is_all_red = self.message.is_rejection() || self.message.is_just_lost();
-        let mut line = if is_all_red {
+        let has_one_color = self.message.is_rejection() || self.message.is_just_lost();
+        let mut line = if has_one_color {
             Span::styled(text, style).into()
         } else {
             highlight_notation(&text, style)
@@ -427,7 +429,12 @@ impl MessageLabel<'_> {
         if self.message.copies > 1 {
             text += &format!(" ×{}", self.message.copies);
         }
-        text.extend(self.note().filter(|_| wording.has_note));
+        if wording.has_note {
+            text.extend(self.note());
+        } else if self.message.rejection == Some(Rejection::Ignored) {
+            // Without color, only this word tells it from the rejection that has preempted.
+            text += " late";
+        }
         text
     }
 
@@ -489,8 +496,8 @@ impl MessageLabel<'_> {
     fn note(self) -> Option<String> {
         if self.message.is_just_lost() {
             Some(" lost".to_owned())
-        } else if let Some(ballot) = self.message.rejected_ballot {
-            Some(format!(" rejects {ballot}"))
+        } else if let Some(rejection) = self.message.rejection {
+            Some(format!(" {rejection}"))
         } else if self.message.is_held() {
             Some(" held".to_owned())
         } else {
@@ -501,8 +508,12 @@ impl MessageLabel<'_> {
     fn style(self) -> Style {
         let envelope = self.message.envelope;
         let is_rejection = self.message.is_rejection();
+        let color = message_style(envelope, self.message.rejection);
         match (self.message.prominence, self.message.state) {
             (Prominence::Selected, _) => SELECTED.patch(BOLD),
+            _ if self.is_highlighted() && self.message.is_late_rejection() => {
+                theme::LATE_REJECTION_FILL
+            }
             _ if self.is_highlighted() && is_rejection => REJECTION_FILL,
             _ if self.is_highlighted() => match envelope.message.ballot() {
                 Some(ballot) => theme::highlighted_message_fill(ballot.leader),
@@ -510,9 +521,9 @@ impl MessageLabel<'_> {
             },
             (_, MessageState::JustLost) => FAULT,
             // In free play, a bold label without a fill is the next one.
-            _ if is_rejection && self.picture.is_free_play && !self.message.is_next => FAULT,
-            _ if is_rejection => FAULT.patch(BOLD),
-            (_, MessageState::JustDelivered) => message_style(envelope, None),
+            _ if is_rejection && self.picture.is_free_play && !self.message.is_next => color,
+            _ if is_rejection => color.patch(BOLD),
+            (_, MessageState::JustDelivered) => color,
             (_, MessageState::LinkCut | MessageState::ReceiverDown) => DIM,
             (Prominence::Next, _) if self.picture.is_interactive => BOLD,
             (_, MessageState::Deliverable) => PLAIN,

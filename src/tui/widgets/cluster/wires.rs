@@ -27,7 +27,7 @@ use super::labels::{Direction, MessageLabel};
 use super::layout::ClusterLayout;
 use super::router::{Edge, LabelPlace, Route, Router, Tree};
 use super::stack::LabelSpot;
-use crate::tui::scene::picture::Stroke;
+use crate::tui::scene::picture::{Rejection, Stroke};
 use crate::tui::widgets::text::{junction_symbol, message_style};
 use crate::tui::widgets::theme::{DIM, command_colors};
 
@@ -60,7 +60,7 @@ struct WantedWire<'a> {
 struct TreeId {
     hub: Rect,
     leads_to_hub: bool,
-    is_rejection: bool,
+    rejection: Option<Rejection>,
     /// A message that has reached the hub has its label there, so no other can share its line.
     has_reached_hub: bool,
 }
@@ -165,7 +165,7 @@ impl<'a> WantedWire<'a> {
         let tree = TreeId {
             hub,
             leads_to_hub,
-            is_rejection: message.is_rejection(),
+            rejection: message.rejection,
             has_reached_hub: leads_to_hub && message.is_just_delivered(),
         };
         let label_place = match stroke {
@@ -211,8 +211,10 @@ impl Wire<'_> {
         }
         let contents = &message.envelope.message;
         match (contents.ballot(), contents.command()) {
-            (None, Some(command)) => command_colors(command).as_text().not_bold(),
-            _ => message_style(message.envelope, message.rejected_ballot),
+            (None, Some(command)) if !message.is_rejection() => {
+                command_colors(command).as_text().not_bold()
+            }
+            _ => message_style(message.envelope, message.rejection),
         }
     }
 }

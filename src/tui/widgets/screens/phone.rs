@@ -221,7 +221,7 @@ fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) ->
             let style = if is_next { BOLD } else { PLAIN };
             let mut line =
                 highlight_notation(&format!("{digit}{} → {}: ", envelope.from, envelope.to), style);
-            line.extend(message_line(&scene.history, envelope, row.width));
+            line.extend(message_line(&scene.history, envelope, None, row.width));
             // Keep the browser from wrapping inside a message. Only a p1b may need several lines.
             if envelope.message.kind() != MessageKind::P1b {
                 for span in &mut line.spans {

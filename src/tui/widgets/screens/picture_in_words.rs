@@ -15,7 +15,7 @@ use crate::engine::sim::{Detail, Envelope, Machine, Notation, ProcessField};
 use crate::engine::wording::join_with_and;
 use crate::tui::scene::box_contents::VisibleField;
 use crate::tui::scene::picture::{
-    ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, ProcessBox,
+    ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, ProcessBox, Rejection,
 };
 use crate::tui::scene::{MainContent, Scene};
 use crate::tui::widgets::text::role_name;
@@ -212,9 +212,7 @@ fn describe_message(
         None => "In flight",
     };
     let mut text = format!("{name}, {from} to {to}: {}", notation.message(payload));
-    if let Some(ballot) = message.rejected_ballot {
-        text += &format!(" rejects {ballot}");
-    }
+    text.extend(message.rejection.map(describe_rejection));
     if message.copies > 1 {
         text += &format!(", {} copies", message.copies);
     }
@@ -222,4 +220,13 @@ fn describe_message(
         text += " (held)";
     }
     text
+}
+
+/// Returns the words that follow a rejection. A listener gets no `✗`, so "late" is not enough.
+pub(super) fn describe_rejection(rejection: Rejection) -> String {
+    match rejection {
+        Rejection::Awaited(_) => format!(" {rejection}"),
+        Rejection::Late => ", a late rejection".to_owned(),
+        Rejection::Ignored => ", a late rejection, ignored".to_owned(),
+    }
 }

@@ -8,6 +8,7 @@ use ratatui::layout::Size;
 use ratatui::text::Line;
 
 use super::home;
+use super::picture_in_words::describe_rejection;
 use crate::engine::narration::pseudocode::{LineStatus, OwnerCode};
 use crate::engine::sim::{Action, Detail, Invariant};
 use crate::engine::wording::join_with_and;
@@ -19,7 +20,6 @@ use crate::tui::widgets::charts::slot_strip::SlotStrip;
 use crate::tui::widgets::panel::{
     cost_table_lines, process_state_lines, tab_lines, violated_invariants,
 };
-use crate::tui::widgets::sequence::lifelines::delivers_late_reply;
 use crate::tui::widgets::text::role_name;
 use crate::tui::widgets::{help, menu};
 
@@ -167,18 +167,22 @@ fn sequence_diagram_as_sentences(history: &RunHistory<'_>, first_step: u32) -> V
     let steps = (first_step..=run.step_number()).filter_map(|number| run.step_at(number));
     let deliveries = steps.filter_map(|step| match &step.action {
         Action::Deliver(envelope) if view.shows_message(envelope) => {
-            Some((envelope, delivers_late_reply(step)))
+            let remark = match history.rejection(envelope, Some(step)) {
+                Some(rejection) => describe_rejection(rejection),
+                None if step.ignores_late_reply() => ", not needed".to_owned(),
+                None => String::new(),
+            };
+            Some((envelope, remark))
         }
         _ => None,
     });
-    for ((message, is_late), group) in
-        &deliveries.chunk_by(|(envelope, is_late)| (&envelope.message, *is_late))
+    for ((message, remark), group) in
+        &deliveries.chunk_by(|(envelope, remark)| (&envelope.message, remark.clone()))
     {
         let ends: (Vec<_>, Vec<_>) =
             group.map(|(envelope, _)| (envelope.from, envelope.to)).unzip();
         let [senders, receivers] = [ends.0, ends.1].map(|ends| join_with_and(ends.iter().unique()));
         let message = view.notation(Detail::Full).message(message);
-        let remark = if is_late { ", not needed" } else { "" };
         sentences.push(format!("Delivered, {senders} to {receivers}: {message}{remark}"));
     }
     sentences

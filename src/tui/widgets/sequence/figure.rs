@@ -140,7 +140,7 @@ impl<'a> SequenceFigure<'a> {
         Some(Arrow {
             tail: position(envelope.from, *self.sending_steps.by_arrival_step.get(&number)?)?,
             head: position(envelope.to, number)?,
-            color: arrow_style(self.history, envelope).fg.unwrap_or_default(),
+            color: arrow_style(self.history, envelope, Some(step)).fg.unwrap_or_default(),
             is_lost: matches!(step.action.class(), ActionClass::Loss(_)),
         })
     }
@@ -204,7 +204,7 @@ impl<'a> SequenceFigure<'a> {
             lines.extend([Line::default(), Line::styled("Still in flight:", BOLD)]);
         }
         for ((sent_at, from, _), envelopes) in broadcasts {
-            let mut line = message_line(self.history, envelopes[0], MAX_CAPTION_WIDTH);
+            let mut line = message_line(self.history, envelopes[0], None, MAX_CAPTION_WIDTH);
             let receivers = join_with_and(envelopes.iter().map(|envelope| envelope.to));
             let sender_and_receivers =
                 truncate(&format!(" from {from} to {receivers}"), MAX_CAPTION_WIDTH);

@@ -15,8 +15,7 @@ use itertools::{Itertools, chain};
 use ratatui::text::{Line, Span};
 
 use super::lifelines::{
-    DiagramEntry, Lifelines, MIN_LIFELINE_SPACING, delivered_or_dropped_message,
-    delivers_late_reply, shown_losses,
+    DiagramEntry, Lifelines, MIN_LIFELINE_SPACING, delivered_or_dropped_message, shown_losses,
 };
 use crate::engine::narration::{HideableConcept, summarize_step};
 use crate::engine::protocol::ProcessId;
@@ -24,8 +23,10 @@ use crate::engine::sim::{ActionClass, Detail, Envelope, Step};
 use crate::engine::timeline::RunTree;
 use crate::engine::wording::{join_with_and, truncate};
 use crate::tui::scene::RunHistory;
-use crate::tui::widgets::text::{display_width, first_fitting_text, highlight_notation};
-use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
+use crate::tui::widgets::text::{
+    display_width, first_fitting_text, highlight_notation, rejection_style,
+};
+use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN};
 
 /// The greatest distance between two lifelines that have captions beside them, in columns.
 const MAX_LIFELINE_SPACING: usize = 10;
@@ -160,10 +161,10 @@ pub(super) fn caption_of_steps(
         return Line::default();
     };
     if let ActionClass::Loss(envelope) = step.action.class() {
-        return lost_message_line(history, envelope, width);
+        return lost_message_line(history, envelope, step, width);
     }
     let mut line = match delivered_or_dropped_message(step) {
-        Some(envelope) => message_line(history, envelope, width),
+        Some(envelope) => message_line(history, envelope, Some(step), width),
         None => highlight_notation(
             &truncate(&summarize_step(&view.with_colored_command_names(), step), width),
             PLAIN,
@@ -171,7 +172,8 @@ pub(super) fn caption_of_steps(
     };
     let makes_pvalue_chosen = |step: &&Step| step.after.monitor.newly_chosen_pvalue().is_some();
     let lost = steps.iter().flat_map(|step| shown_losses(history, step)).collect_vec();
-    let note = if delivers_late_reply(step) {
+    let is_rejection = step.action.envelope().is_some_and(|reply| reply.message.is_rejection());
+    let note = if step.ignores_late_reply() && !is_rejection {
         Span::styled(" not needed", DIM)
     } else if steps.iter().any(makes_pvalue_chosen) && view.shows_concept(HideableConcept::Chosen) {
         Span::styled(" chosen", BOLD)
@@ -190,12 +192,17 @@ pub(super) fn caption_of_steps(
 
 /// Returns the message of `envelope` and the word "lost". If both don't fit in `width` columns, the
 /// message is reduced to its kind.
-fn lost_message_line(history: &RunHistory<'_>, envelope: &Envelope, width: u16) -> Line<'static> {
+fn lost_message_line(
+    history: &RunHistory<'_>,
+    envelope: &Envelope,
+    step: &Step,
+    width: u16,
+) -> Line<'static> {
     const NOTE: &str = " lost";
     let room = width.saturating_sub(NOTE.len() as u16);
     let shortest = history.view.notation(Detail::Minimal).message(&envelope.message);
     let mut line = if display_width(&shortest) <= room {
-        message_line(history, envelope, room)
+        message_line(history, envelope, Some(step), room)
     } else {
         Line::from(truncate(envelope.message.kind().name(), room))
     };
@@ -204,18 +211,21 @@ fn lost_message_line(history: &RunHistory<'_>, envelope: &Envelope, width: u16) 
 }
 
 /// Returns the message of `envelope`, without its sender and receiver, in at most `width` columns.
+/// `step` delivers or drops it, and is `None` while it is in flight.
 pub(crate) fn message_line(
     history: &RunHistory<'_>,
     envelope: &Envelope,
+    step: Option<&Step>,
     width: u16,
 ) -> Line<'static> {
     let view = history.view.with_colored_command_names();
     let texts = Detail::ON_SCREEN.map(|detail| view.notation(detail).message(&envelope.message));
-    let rejected_ballot = history.rejected_ballot(envelope);
-    let Some(note) = rejected_ballot.map(|ballot| format!(" rejects {ballot}")) else {
+    let Some(rejection) = history.rejection(envelope, step) else {
         return highlight_notation(&first_fitting_text(texts, width), PLAIN);
     };
-    let wordings =
-        [note.as_str(), ""].map(|note| texts.each_ref().map(|text| format!("✗ {text}{note}")));
-    Span::styled(first_fitting_text(wordings.concat(), width), FAULT).into()
+    // Without color, only its note tells a late rejection from one that preempts.
+    let short_note = if rejection.is_late() { " late" } else { "" };
+    let notes = [&format!(" {rejection}"), short_note, ""];
+    let wordings = notes.map(|note| texts.each_ref().map(|text| format!("✗ {text}{note}")));
+    Span::styled(first_fitting_text(wordings.concat(), width), rejection_style(rejection)).into()
 }

@@ -24,10 +24,12 @@ use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
 use ratatui::widgets::Borders;
 
-use crate::engine::protocol::{PhaseRequest, ProcessId};
+use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step, World};
 use crate::tui::scene::RunHistory;
-use crate::tui::widgets::text::{junction_symbol, line_with_merged_spans, message_style};
+use crate::tui::widgets::text::{
+    junction_symbol, line_with_merged_spans, message_style, rejection_style,
+};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN};
 
 /// The least distance between two lifelines, in columns.
@@ -89,29 +91,6 @@ pub(super) fn shown_losses<'a>(
     step: &'a Step,
 ) -> impl Iterator<Item = &'a Envelope> {
     step.lost_messages().filter(|envelope| history.view.shows_message(envelope))
-}
-
-/// Returns `true` if `envelope` is a promise or a vote that its leader no longer waits for.
-pub(super) fn is_late_reply(world: &World, envelope: &Envelope) -> bool {
-    let ProcessId::Leader(id) = envelope.to else {
-        return false;
-    };
-    let leader = world.leader_state(id);
-    let is_awaited = match envelope.message.request_made_or_answered() {
-        Some(PhaseRequest::P1a(ballot)) => leader.scouts.contains_key(&ballot),
-        Some(PhaseRequest::P2a(pvalue)) => leader.commanders.contains_key(&pvalue),
-        None => return false,
-    };
-    !is_awaited && !envelope.message.is_rejection()
-}
-
-/// Returns `true` if `step` delivers a reply that its leader no longer waits for.
-pub(crate) fn delivers_late_reply(step: &Step) -> bool {
-    let class = step.action.class();
-    let is_late =
-        matches!(class, ActionClass::Delivery(reply) if is_late_reply(&step.before.world, reply));
-    // An injected bug may make the leader act on a late reply anyway.
-    is_late && step.sent_messages().next().is_none()
 }
 
 /// The processes of a diagram, at equal distances.
@@ -366,8 +345,8 @@ impl<'a> Canvas<'a> {
         let Some((from, to)) = self.lifelines.arrow_columns(envelope) else {
             return;
         };
-        let style = arrow_style(self.lifelines.history, envelope);
-        let shaft = if delivers_late_reply(step) { "─" } else { "━" };
+        let style = arrow_style(self.lifelines.history, envelope, Some(step));
+        let shaft = if step.ignores_late_reply() { "─" } else { "━" };
         self.draw_shaft(row, (from, to), (shaft, style));
         self.draw_head(row, (from, to), step, style);
     }
@@ -384,7 +363,7 @@ impl<'a> Canvas<'a> {
         arrows.sort_by_key(|((from, to), ..)| std::cmp::Reverse(from.abs_diff(*to)));
         let mut trunk_directions = BTreeSet::new();
         for ((from, to), envelope, step) in arrows {
-            let style = arrow_style(self.lifelines.history, envelope);
+            let style = arrow_style(self.lifelines.history, envelope, Some(step));
             let (branch, trunk_end, corner) = if from < to {
                 (to - BRANCH_LENGTH, "┓", "┗")
             } else {
@@ -402,7 +381,7 @@ impl<'a> Canvas<'a> {
     fn draw_stubs(&mut self, row: usize, envelopes: &[&Envelope]) {
         for envelope in envelopes {
             if let Some((from, head)) = self.lifelines.in_flight_arrow_columns(envelope) {
-                let style = arrow_style(self.lifelines.history, envelope);
+                let style = arrow_style(self.lifelines.history, envelope, None);
                 self.draw_shaft(row, (from, head), ("─", style));
                 self.cells[row][head] = (if from < head { "▷" } else { "◁" }, style);
             }
@@ -457,17 +436,17 @@ impl<'a> Canvas<'a> {
 /// Returns `true` if `step` delivers a message, and the receiver is not shown to reject it.
 fn is_delivery_without_rejection(history: &RunHistory<'_>, step: &Step) -> bool {
     matches!(step.action.class(), ActionClass::Delivery(_))
-        && !step.sent_messages().any(|reply| history.rejected_ballot(reply).is_some())
+        && history.rejection_sent_in(step).is_none()
 }
 
 /// Puts a mark on the lifelines of the processes that `step` happens to.
 fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [StyledSymbol]) {
     let history = lifelines.history;
     let mark = match step.action.class() {
-        ActionClass::Delivery(envelope) if is_delivery_without_rejection(history, step) => {
-            (DELIVERY_MARK, arrow_style(history, envelope))
-        }
-        ActionClass::Delivery(_) => ("✗", FAULT.patch(BOLD)),
+        ActionClass::Delivery(envelope) => match history.rejection_sent_in(step) {
+            Some(rejection) => ("✗", rejection_style(rejection).patch(BOLD)),
+            None => (DELIVERY_MARK, arrow_style(history, envelope, Some(step))),
+        },
         ActionClass::Loss(_) => LOSS_MARK,
         ActionClass::Crash(_) => ("✗", FAULT),
         ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => ("✗", FAULT),
@@ -490,6 +469,11 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [StyledSymbol]) {
     }
 }
 
-pub(super) fn arrow_style(history: &RunHistory<'_>, envelope: &Envelope) -> Style {
-    message_style(envelope, history.rejected_ballot(envelope))
+/// Returns the style of `envelope` in `step` or, without a step, now that it is in flight.
+pub(super) fn arrow_style(
+    history: &RunHistory<'_>,
+    envelope: &Envelope,
+    step: Option<&Step>,
+) -> Style {
+    message_style(envelope, history.rejection(envelope, step))
 }

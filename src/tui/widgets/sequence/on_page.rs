@@ -10,7 +10,7 @@
 //! ```
 //!
 //! A broadcast is one branching arrow, a *fan*. If the labels don't fit above the arrows, they go
-//! to the right of the lifelines as *captions*. A *late reply* is a promise or a vote that its
+//! to the right of the lifelines as *captions*. A *late reply* is a p1b or a p2b that its
 //! leader no longer waits for.
 
 use itertools::Itertools;
@@ -21,10 +21,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use super::in_panel::{caption_of_steps, lifeline_spacing_beside_captions, message_line};
-use super::lifelines::{
-    DiagramEntry, Lifelines, MIN_SPACING_FOR_FANS, delivers_late_reply, entries_with_start_rows,
-    is_late_reply,
-};
+use super::lifelines::{DiagramEntry, Lifelines, MIN_SPACING_FOR_FANS, entries_with_start_rows};
 use crate::engine::protocol::{Ballot, Phase, PhaseRequest, ProcessId};
 use crate::engine::sim::{ActionClass, Envelope, Step};
 use crate::tui::scene::{RunHistory, displayed_messages};
@@ -107,9 +104,9 @@ fn is_late_reply_to_sender(
 
 fn has_only_late_replies(history: &RunHistory<'_>, entry: &DiagramEntry<'_>) -> bool {
     match entry {
-        DiagramEntry::Step(step) => delivers_late_reply(step),
+        DiagramEntry::Step(step) => step.ignores_late_reply(),
         DiagramEntry::InFlight(replies) => {
-            replies.iter().all(|reply| is_late_reply(history.world(), reply))
+            replies.iter().all(|reply| history.world().is_late_reply(reply))
         }
         DiagramEntry::Blank | DiagramEntry::Fan(_) => false,
     }
@@ -160,7 +157,7 @@ fn in_flight_text(history: &RunHistory<'_>, group: &[&Envelope], width: u16) -> 
     if group.iter().any(|other| other.message != group[0].message) {
         return Line::styled(format!("+{} more{NOTE}", group.len()), DIM);
     }
-    let mut line = message_line(history, group[0], width.saturating_sub(NOTE.len() as u16));
+    let mut line = message_line(history, group[0], None, width.saturating_sub(NOTE.len() as u16));
     line.push_span(Span::styled(NOTE, DIM));
     // The arrow of a message in flight stops short of its receiver, so the text names the receiver.
     if group.iter().all(|other| other.to == group[0].to) {
@@ -282,7 +279,7 @@ impl<'a> LabeledDiagram<'a> {
     fn push(&mut self, entry: DiagramEntry<'a>) {
         let arrows = self.arrow_ends(&entry);
         let is_late_arrival =
-            matches!(entry, DiagramEntry::Step(step) if delivers_late_reply(step));
+            matches!(entry, DiagramEntry::Step(step) if step.ignores_late_reply());
         let mut top = self.next_row();
         match arrows.iter().map(|(tail, head)| *tail.min(head)).min() {
             None => {

@@ -1,0 +1,57 @@
+//! A rejection is red if a scout or a commander waits for it, and gray if it is *late*.
+
+use ratatui::style::Color;
+
+use crate::common::screen::Tui;
+use crate::tui::fixtures::{DrawnScreen, page, sandbox, sandbox_after};
+
+const RED_TEXT: Color = Color::Indexed(197);
+const RED_FILL: Color = Color::Indexed(124);
+
+fn has_red(tui: &Tui) -> bool {
+    tui.draw().0.content.iter().any(|cell| cell.fg == RED_TEXT || cell.bg == RED_FILL)
+}
+
+/// Opens a sandbox in which A2 has just rejected the p1a of L0, which has these `promises`.
+fn rejection_after(promises: &str) -> Tui {
+    sandbox_after(&format!(
+        "elect L0; phase1 L0 {promises}; elect L1; phase1 L1 A1 A2; deliver L0>A2"
+    ))
+}
+
+#[test]
+fn only_a_rejection_that_is_awaited_is_red_in_the_picture_and_the_panels() {
+    for panel_keys in ["", "tab m", "tab tab m"] {
+        for (promises, is_awaited) in [("A0", true), ("A0 A1", false)] {
+            let mut tui = rejection_after(promises);
+            assert_eq!(has_red(tui.press(panel_keys).shows("✗")), is_awaited, "{}", tui.text());
+            assert_eq!(has_red(tui.press("space").shows("✗")), is_awaited, "{}", tui.text());
+            assert_eq!(tui.is_active(0), !is_awaited);
+        }
+    }
+}
+
+#[test]
+fn late_rejection_says_so_on_screen_and_by_ear() {
+    let mut tui = rejection_after("A0 A1");
+    assert!(tui.shows(") late").description().contains("a late rejection"));
+    tui.press("space").shows("late, ignored");
+    tui.press("tab tab m").shows("late, ignored").does_not_show("not needed");
+}
+
+#[test]
+fn rejection_that_a_bug_counts_is_not_called_ignored() {
+    let mut tui = sandbox();
+    tui.apply("option bugs +stale_p1b; elect L0; phase1 L0 A0 A1; elect L0");
+    tui.apply("deliver L0>A2 p1a(1.0); drop A2>L0; deliver L0>A2; deliver A2>L0");
+    tui.shows("▲✗").does_not_show("ignored");
+}
+
+#[test]
+fn page_that_hides_p2b_still_shows_the_rejection_that_it_narrates() {
+    page("acceptors", 11).press("1").shows("A0 rejects").shows("rejects 1.0");
+    let mut tui = page("stable-storage", 4);
+    let screen = DrawnScreen::of(tui.press("c A 1 r enter 2").shows("rejects 0.0"));
+    // This rejection carries no ballot, and its wire must not take the color of its command.
+    assert_eq!(screen.buf[screen.lane_cells("▲")[0]].fg, RED_TEXT, "{screen}");
+}
