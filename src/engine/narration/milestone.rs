@@ -106,7 +106,7 @@ impl Milestone {
         }
         // In a duel, every acceptor rejects the ballot before the first rejection arrives.
         let will_preempt = |reply| !world.is_held(reply) && !world.is_late_reply(reply);
-        let is_first = !world.rejections_of(requested).any(will_preempt);
+        let is_first = !world.higher_replies_to(requested).any(will_preempt);
         is_first.then_some(Self::Rejection(acceptor, requested))
     }
 

@@ -72,14 +72,14 @@ impl LinkPriority {
             return if is_request { Self::ElectionRequest } else { Self::ElectionReply };
         }
         // In a duel, the first rejection starts an election. The old ballot's other requests would
-        // then be rejected in the middle of it, so they go first.
+        // then be rejected in the middle of it. So both are ordinary, and the older requests go first.
         if !is_duel && carries(Message::is_rejection) {
             return Self::Rejection;
         }
 
         // A candidate is no successor yet: behind a partition, it may never win.
-        let successor =
-            world.current_leader().filter(|other| other.active && other.id != leader.id);
+        let active = world.cluster().leaders().filter(|&id| world.leader_state(id).active);
+        let successor = world.current_leader_among(active).filter(|other| other.id != leader.id);
         // A duel goes on only if the loser is rejected before the winner has its votes.
         let waits_for_successor =
             !is_duel && successor.is_some_and(|successor| !successor.commanders.is_empty());

@@ -38,7 +38,8 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// 7. Links whose sender has crashed.
 ///
 /// A duel has no classes 2 and 5, and any link that carries a `p1a` or a `p1b` is in class 1. So
-/// all acceptors adopt the new ballot, and then all reject the old one.
+/// all acceptors adopt the new ballot, and then all reject the old one. Only older messages on the
+/// same links come in between.
 ///
 /// Every message is delivered, even one that changes nothing. Only when none is deliverable does
 /// the schedule elect a leader, retransmit what was lost, or submit the next command. A failed

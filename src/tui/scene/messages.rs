@@ -23,7 +23,7 @@ pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Ve
     if story.merges_labels_across_slots {
         messages = merge_labels_across_slots(messages, input.run);
     }
-    let highlight = story.highlight();
+    let highlight = story.highlight(input.run);
     for message in messages.iter_mut().filter(|message| message.has_own_label()) {
         message.prominence = prominence(message, input, story, highlight);
     }
@@ -114,7 +114,9 @@ fn merge_labels_across_slots<'a>(
             })
             && seen_slots.insert((bundle, message.state, slot))
         {
-            let index = *label_indices.entry((bundle, message.state)).or_insert(merged.len());
+            let index = *label_indices
+                .entry((bundle, message.state, message.rejection))
+                .or_insert(merged.len());
             let needs_own_label = run.digits().of(message.envelope).is_some() || message.is_next;
             if let Some(oldest) = merged.get_mut(index).filter(|_| !needs_own_label) {
                 message.prominence = Prominence::Merged;

@@ -27,7 +27,7 @@ use super::box_contents::{Tally, VisibleField};
 use crate::engine::protocol::{
     Ballot, Cluster, CommandId, Op, OpResult, ProcessId, QuorumTally, Slot,
 };
-use crate::engine::sim::{Action, Envelope, FailureDetector, Notation, ProcessField, Step, World};
+use crate::engine::sim::{Envelope, FailureDetector, Notation, ProcessField, Step, World};
 use crate::engine::timeline::anchor_in_flight;
 
 /// The cluster as it is drawn.
@@ -227,35 +227,41 @@ pub struct MessageView<'a> {
 /// How a rejection is marked. `Display` gives the note that follows the message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rejection {
-    /// It rejects this ballot, and a scout or a commander handles it. It is red.
+    /// It rejects this ballot, and is news to the leader. It is red.
     Awaited(Ballot),
-    /// Its scout or commander has exited, so it can't preempt the leader. It is gray.
+    /// It can't preempt the leader: its scout or commander has exited, or the leader already knows of
+    /// a ballot that high. It is gray.
     Late,
-    /// It was late, and the leader has ignored it. It is gray too.
+    /// It has arrived after its scout or commander exited. It is gray too.
     Ignored,
 }
 
 impl Rejection {
     /// Returns the mark of `envelope`, which is in flight in `world`, or `None` if it rejects nothing.
     pub(super) fn in_flight(world: &World, envelope: &Envelope) -> Option<Self> {
-        let awaited = Self::awaited(envelope)?;
-        Some(if world.is_late_reply(envelope) { Self::Late } else { awaited })
+        let message = &envelope.message;
+        let rejected = message.request_ballot().filter(|_| message.is_rejection())?;
+        let ProcessId::Leader(id) = envelope.to else {
+            return None;
+        };
+        // With several open slots, each commander gets a rejection, but only the first one preempts.
+        let leader = world.leader_state(id);
+        let highest_known = leader.preempted_by.max(Some(leader.ballot_num));
+        let is_old_news = Some(rejected) < highest_known && message.ballot() <= highest_known;
+        Some(if is_old_news || world.is_late_reply(envelope) {
+            Self::Late
+        } else {
+            Self::Awaited(rejected)
+        })
     }
 
     /// Like [`Self::in_flight`], for a message that `step` sends, delivers or loses.
     pub(super) fn in_step(step: &Step, envelope: &Envelope) -> Option<Self> {
-        if !matches!(&step.action, Action::Deliver(delivered) if delivered == envelope) {
-            return Self::in_flight(&step.before.world, envelope);
-        }
-        let awaited = Self::awaited(envelope)?;
-        Some(if step.ignores_late_reply() { Self::Ignored } else { awaited })
+        let in_flight = Self::in_flight(&step.before.world, envelope)?;
+        Some(if step.ignores_late_reply() { Self::Ignored } else { in_flight })
     }
 
-    fn awaited(Envelope { message, .. }: &Envelope) -> Option<Self> {
-        message.request_ballot().filter(|_| message.is_rejection()).map(Self::Awaited)
-    }
-
-    /// Returns `true` unless a scout or a commander handles the rejection.
+    /// Returns `true` if the rejection comes too late to preempt the leader.
     pub const fn is_late(self) -> bool {
         matches!(self, Self::Late | Self::Ignored)
     }
@@ -321,7 +327,7 @@ impl MessageView<'_> {
         self.rejection.is_some()
     }
 
-    /// Returns `true` if the message is marked as a rejection that its leader doesn't wait for.
+    /// Returns `true` if the message is marked as a rejection that comes too late to preempt.
     pub fn is_late_rejection(&self) -> bool {
         self.rejection.is_some_and(Rejection::is_late)
     }

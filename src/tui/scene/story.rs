@@ -9,10 +9,12 @@ use itertools::{Itertools, chain};
 
 use super::history::is_displayed;
 use super::input::{SceneInput, ScreenKind};
+use super::picture::Rejection;
 use super::queries::{just_sent_messages, last_step_if_reported, shown_delivery};
 use crate::engine::narration::Milestone;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, Envelope, Step};
+use crate::engine::timeline::RunTree;
 use crate::lesson::LessonFrame;
 use crate::lesson::format::PagePanel;
 
@@ -151,15 +153,13 @@ impl<'a> Story<'a> {
     /// Returns what to highlight. A delivered rejection comes first, if it is marked in red.
     /// Otherwise, a page highlights what was just sent, and an interactive screen what moves next.
     /// At a milestone, free play looks back instead, to the message that brought it about.
-    pub(super) fn highlight(&self) -> Highlight {
+    pub(super) fn highlight(&self, run: &RunTree) -> Highlight {
+        let is_red = |reply| {
+            let rejection = run.last_step().and_then(|step| Rejection::in_step(step, reply));
+            self.marks_rejections_and_quorums && matches!(rejection, Some(Rejection::Awaited(_)))
+        };
         match self.subject {
-            Some(Subject::Delivered(reply))
-                if self.marks_rejections_and_quorums
-                    && reply.message.is_rejection()
-                    && !self.step.is_some_and(Step::ignores_late_reply) =>
-            {
-                Highlight::Subject
-            }
+            Some(Subject::Delivered(reply)) if is_red(reply) => Highlight::Subject,
             Some(_) if self.is_free_play && self.is_at_milestone() => Highlight::MilestoneSubject,
             _ if self.is_interactive => Highlight::Next,
             Some(Subject::InFlight(_)) => Highlight::Subject,
@@ -170,10 +170,10 @@ impl<'a> Story<'a> {
 }
 
 /// Returns the message in flight that the picture points out. A prompt, such as which message to
-/// drop, starts with this message selected.
+/// drop, starts with this message selected, unless the page hides its kind.
 pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
     let story = Story::of(input);
-    match (story.highlight(), story.subject) {
+    match (story.highlight(input.run), story.subject) {
         (Highlight::Subject, Some(Subject::InFlight(subject))) => Some(subject),
         (Highlight::Broadcast, _) => just_sent_messages(input).first().copied(),
         (Highlight::Subject | Highlight::MilestoneSubject | Highlight::Next, _) => story.next,

@@ -136,10 +136,17 @@ fn rejection_waits_only_for_the_replies_ahead_of_it_on_its_link() {
 }
 
 #[test]
-fn candidate_that_cannot_win_does_not_stop_a_working_leader() {
+fn candidate_that_cannot_win_does_not_hold_up_the_messages_of_a_working_leader() {
     let mut tui = default_sandbox();
     tui.repeat("space", 24).apply("partition L1 | A0 A1").press("e L 1");
     assert!(tui.press_until("space", 120, |tui| longest_log(tui) == 4).is_active(0));
+}
+
+#[test]
+fn candidate_that_cannot_win_does_not_delay_phase_2_of_a_takeover() {
+    let mut tui = Tui::sandbox(cluster(3, 3, 2));
+    tui.press("v >").apply("partition L2 | A0 A1 A2; elect L2");
+    assert!(matches!(milestone(tui.press(">")), Some(Milestone::Decision(..))));
 }
 
 #[test]

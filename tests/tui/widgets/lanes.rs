@@ -78,7 +78,7 @@ fn assert_delivery_is_named(screen: &DrawnScreen, tui: &Tui) -> bool {
     let is_reply = matches!(envelope.from, ProcessId::Acceptor(_));
     assert!(names_sender || !is_reply && assert_wires_are_true(tui).contains(envelope), "{screen}");
     assert!(text.contains(&envelope.message.kind().to_string()), "{screen}");
-    let is_late = tui.run_tree().last_step().unwrap().ignores_late_reply();
+    let is_late = tui.scene().picture.messages.last().unwrap().is_late_rejection();
     let is_pointed_out = envelope.message.is_rejection() && !is_late || is_at_milestone(tui);
     assert_eq!(
         screen.is_filled(label),

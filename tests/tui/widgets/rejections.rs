@@ -1,4 +1,4 @@
-//! A rejection is red if a scout or a commander waits for it, and gray if it is *late*.
+//! A rejection is red, unless it comes too *late* to preempt its leader. Then it is gray.
 
 use ratatui::style::Color;
 
@@ -35,7 +35,7 @@ fn only_a_rejection_that_is_awaited_is_red_in_the_picture_and_the_panels() {
 fn late_rejection_says_so_on_screen_and_by_ear() {
     let mut tui = rejection_after("A0 A1");
     assert!(tui.shows(") late").description().contains("a late rejection"));
-    tui.press("space").shows("late, ignored");
+    tui.press("space").shows("late, ignored").shows("it has already finished phase 1");
     tui.press("tab tab m").shows("late, ignored").does_not_show("not needed");
 }
 
@@ -54,4 +54,24 @@ fn page_that_hides_p2b_still_shows_the_rejection_that_it_narrates() {
     let screen = DrawnScreen::of(tui.press("c A 1 r enter 2").shows("rejects 0.0"));
     // This rejection carries no ballot, and its wire must not take the color of its command.
     assert_eq!(screen.buf[screen.lane_cells("▲")[0]].fg, RED_TEXT, "{screen}");
+}
+
+#[test]
+fn rejection_that_will_preempt_does_not_share_the_label_of_a_late_one() {
+    let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 A; phase2 L0 A0 A1");
+    tui.apply("elect L1; phase1 L1 A1 A2; deliver L0>A2; propose L0 2 B; deliver L0>A2");
+    assert!(has_red(tui.does_not_show("1–2")), "{}", tui.text());
+}
+
+#[test]
+fn in_a_duel_over_several_slots_only_the_rejection_that_preempts_arrives_in_red() {
+    let mut tui = sandbox();
+    tui.press("> > > D");
+    for _ in 0..70 {
+        let messages = tui.press("space").scene().picture.messages;
+        let delivered = messages.iter().find(|message| message.is_just_delivered());
+        let is_red =
+            delivered.is_some_and(|reply| reply.is_rejection() && !reply.is_late_rejection());
+        assert_eq!(is_red, tui.text().contains("is preempted"), "{}", tui.text());
+    }
 }

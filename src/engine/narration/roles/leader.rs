@@ -155,10 +155,14 @@ impl<'a> LeaderStepNarrator<'a> {
         };
         let is_rejection = self.delivered_message().is_some_and(Message::is_rejection);
         let reply = if is_rejection { "rejection" } else { noun };
+        // A leader that stays active despite a rejection would otherwise look like a bug.
+        let reason = if is_rejection && phase == Phase::One && self.before.active {
+            "it has already finished phase 1"
+        } else {
+            &format!("it no longer counts replies to that {request}")
+        };
         StepDescription {
-            text: format!(
-                "{id} ignores this {reply}: it no longer counts replies to that {request}."
-            ),
+            text: format!("{id} ignores this {reply}: {reason}."),
             summary: format!("{id} ignores a late {reply}"),
         }
     }
@@ -243,7 +247,7 @@ impl<'a> LeaderStepNarrator<'a> {
         let shows_p1a = !view.hidden_messages.contains(&MessageKind::P1a);
         let new_ballot = step.started_election_ballot().filter(|_| shows_p1a);
         // If several acceptors have rejected the ballot, a preemption may seem to take a quorum.
-        let mut others = step.after.world.rejections_of(self.before.ballot_num);
+        let mut others = step.after.world.higher_replies_to(self.before.ballot_num);
         let has_other_rejections = others.any(|rejection| view.shows_message(rejection));
         let ending = match (new_ballot, has_other_rejections) {
             (None, false) => ".",

@@ -272,7 +272,7 @@ impl World {
     }
 
     /// Returns the replies in flight that reject `ballot` for a higher one.
-    pub(crate) fn rejections_of(&self, ballot: Ballot) -> impl Iterator<Item = &Envelope> {
+    pub(crate) fn higher_replies_to(&self, ballot: Ballot) -> impl Iterator<Item = &Envelope> {
         let replies = self.cluster().acceptors().flat_map(move |acceptor| {
             self.network().messages_on_link(acceptor.into(), ballot.leader.into())
         });

@@ -213,7 +213,9 @@ impl MessageLabel<'_> {
     /// Returns the words that follow the label, after a blank, or an empty string.
     pub(super) fn tag(self) -> String {
         let tag = self.picture.tag(self.message);
-        tag.map_or_else(String::new, |tag| format!(" {tag}"))
+        // "late next" would read as one phrase.
+        let comma = if self.message.is_late_rejection() { "," } else { "" };
+        tag.map_or_else(String::new, |tag| format!("{comma} {tag}"))
     }
 
     /// Returns the tag if the label would mislead without it, and otherwise an empty string.
