@@ -287,8 +287,8 @@ impl DrawnScreen {
     pub(super) fn cluster_area(&self) -> Rect {
         let bottom = self.nodes().map(|(_, area)| area.bottom()).max().unwrap();
         let width = self.buf.area.width;
-        let side_column = if width >= 120 { 39 } else { 0 };
-        Rect::new(0, 1, width - side_column, bottom - 1)
+        let is_divider = |x: &u16| (2..bottom).all(|y| self.buf[(*x, y)].symbol() == "│");
+        Rect::new(0, 1, (1..width).find(is_divider).unwrap_or(width), bottom - 1)
     }
 
     /// Returns the text inside the box of `process`. Whitespace is removed, because lists wrap.

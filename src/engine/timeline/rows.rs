@@ -65,7 +65,7 @@ impl LabelRows {
         for (place, anchor) in places.iter_mut().zip(anchors) {
             place.take_if(|(old_anchor, _)| {
                 let has_left_anchor = Some(*old_anchor) != anchor;
-                // During a crowd, a small screen ignores these rows and draws an acceptor's only
+                // During a crowd, the screen ignores these rows and draws an acceptor's only
                 // label in row 0. Assign it row 0 when the crowd ends, so that it doesn't jump.
                 let needs_first_row = has_crowd_ended && is_acceptor(old_anchor);
                 has_left_anchor || needs_first_row

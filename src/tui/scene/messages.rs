@@ -27,8 +27,7 @@ pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Ve
     for message in messages.iter_mut().filter(|message| message.has_own_label()) {
         message.prominence = prominence(message, input, story, highlight);
     }
-    // Timed autoplay marks no message as next or just sent, so nearly all labels would fold.
-    if story.is_interactive && !story.is_choosing_messages && !input.is_timed_autoplay() {
+    if story.folds_crowds {
         fold_crowds(&mut messages, story, input.run.label_rows().is_crowded());
     }
     messages
@@ -57,7 +56,6 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
         rejection: rejection(envelope, state).filter(|_| story.marks_rejections_and_quorums),
         digit: None,
         assigned_row: None,
-        is_in_crowd: false,
         time_to_arrival: None,
     };
 
@@ -173,7 +171,7 @@ fn prominence(
         MessageState::JustDelivered if story.is_choosing_messages => Prominence::DeliveredByUser,
         MessageState::JustDelivered | MessageState::JustLost => Prominence::Recent,
         MessageState::LinkCut | MessageState::ReceiverDown if story.is_interactive => {
-            Prominence::PreferablyDot
+            Prominence::Folded
         }
         // `Recent` would let this message, which has no digit, displace a label that has one.
         _ if message.is_just_sent && message.digit.is_none() && story.is_interactive => {
@@ -186,45 +184,68 @@ fn prominence(
 }
 
 /// Folds the labels at each acceptor that has a crowd: a message that is not
-/// [in focus](phase_in_focus), or any at all if the run `has_too_many_messages`.
+/// [in focus](phase_in_focus), or both a request and a reply, or any at all if the run
+/// `has_too_many_messages`.
 ///
-/// The next message and those just sent never fold. Nor does one label in focus or, without a
-/// focus, an acceptor's only label.
+/// The messages just sent and the next one are *narrated*, and don't fold. An acceptor without those
+/// keeps one label in focus or, without a focus, its only label.
 fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many_messages: bool) {
-    let focus = phase_in_focus(messages, story);
+    let narrates_next = !has_milestone_caused_broadcast(messages, story);
+    let is_narrated =
+        |message: &MessageView<'_>| message.is_just_sent || message.is_next && narrates_next;
+    let focus = phase_in_focus(messages, story, is_narrated);
     let is_leftover =
         |message: &MessageView<'_>| focus.is_some() && ballot_and_phase(message.envelope) != focus;
     let next = messages.iter().find(|message| message.is_next);
     let next_slot = next.and_then(|next| next.envelope.message.slot());
-    let waiting = messages.iter_mut().filter(|message| {
+    // A reply stays its acceptor's one label for the step in which it arrives. Its trail would
+    // otherwise have to get around a request that has just unfolded.
+    let members = messages.iter_mut().filter(|message| {
         let is_at_acceptor = matches!(anchor_in_flight(message.envelope), ProcessId::Acceptor(_));
-        is_at_acceptor && message.has_own_label() && message.is_deliverable()
+        let has_arrived =
+            message.is_just_delivered() && !is_request(message) && !is_leftover(message);
+        is_at_acceptor && message.has_own_label() && (message.is_deliverable() || has_arrived)
     });
-    let stacks = waiting.into_group_map_by(|message| anchor_in_flight(message.envelope));
+    let stacks = members.into_group_map_by(|message| anchor_in_flight(message.envelope));
     for mut stack in stacks.into_values() {
-        if !has_too_many_messages && !stack.iter().any(|message| is_leftover(message)) {
+        let has_both_directions = !stack.iter().map(|message| is_request(message)).all_equal();
+        let is_crowd = has_too_many_messages
+            || stack.iter().any(|message| is_leftover(message))
+            || focus.is_some() && has_both_directions;
+        if !is_crowd {
             continue;
         }
+        let never_folds =
+            |message: &MessageView<'_>| is_narrated(message) || message.is_just_delivered();
         stack.sort_by_key(|message| {
             (
-                !is_narrated(message),
+                !never_folds(message),
                 is_leftover(message),
                 message.envelope.message.slot() != next_slot,
             )
         });
         let keeps_first = if focus.is_some() { !is_leftover(stack[0]) } else { stack.len() == 1 };
         for (index, message) in stack.into_iter().enumerate() {
-            message.is_in_crowd = true;
-            let keeps_label = is_narrated(message) || index == 0 && keeps_first;
+            // The few labels that remain take the first rows, and leave the others to wires and dots.
+            message.assigned_row = None;
+            let keeps_label = never_folds(message) || index == 0 && keeps_first;
             if !keeps_label {
-                message.prominence = Prominence::PreferablyDot;
+                message.prominence = Prominence::Folded;
             }
         }
     }
 }
 
-const fn is_narrated(message: &MessageView<'_>) -> bool {
-    message.is_next || message.is_just_sent
+/// Returns `true` at a win, or at a preemption in a duel. The picture is then about the new
+/// broadcast, and a next message from an earlier phase would only get in the way of its wires.
+fn has_milestone_caused_broadcast(messages: &[MessageView<'_>], story: &Story<'_>) -> bool {
+    matches!(story.subject, Some(Subject::Delivered(_)))
+        && messages.iter().any(|message| message.is_just_sent && is_request(message))
+        && story.is_at_milestone()
+}
+
+const fn is_request(message: &MessageView<'_>) -> bool {
+    matches!(message.envelope.to, ProcessId::Acceptor(_))
 }
 
 /// Returns the ballot and phase to spell out: that of the next message and of those just sent, or
@@ -232,7 +253,11 @@ const fn is_narrated(message: &MessageView<'_>) -> bool {
 ///
 /// Returns `None` if the first two differ, as when L1 starts an election while a `p1a` of L0 is
 /// next. The narration is then about both.
-fn phase_in_focus(messages: &[MessageView<'_>], story: &Story<'_>) -> Option<(Ballot, Phase)> {
+fn phase_in_focus(
+    messages: &[MessageView<'_>],
+    story: &Story<'_>,
+    is_narrated: impl Fn(&MessageView<'_>) -> bool,
+) -> Option<(Ballot, Phase)> {
     let phase_of = |message: &MessageView<'_>| ballot_and_phase(message.envelope);
     let waiting = messages.iter().filter(|message| message.is_deliverable());
     let narrated = waiting.clone().filter(|message| is_narrated(message));

@@ -69,6 +69,8 @@ pub struct ClusterPicture<'a> {
     pub pictures_of_all_page_steps: Vec<Self>,
     /// Whether the user picks the steps, as in the sandbox or a task.
     pub is_interactive: bool,
+    /// Whether crowds fold, as they do in free play unless the user is picking the messages.
+    pub folds_crowds: bool,
     /// Whether steps come so fast that wires would flicker.
     pub(super) is_timed_autoplay: bool,
 }
@@ -86,8 +88,8 @@ impl ClusterPicture<'_> {
 
     /// Returns `true` if a crowd has turned some labels into dots.
     pub fn has_crowd_drawn_as_dots(&self) -> bool {
-        let mut crowd = self.messages.iter().filter(|message| message.is_in_crowd);
-        crowd.any(|message| message.prominence == Prominence::PreferablyDot)
+        let mut deliverable = self.messages.iter().filter(|message| message.is_deliverable());
+        deliverable.any(|message| message.prominence == Prominence::Folded)
     }
 
     /// Returns the box of `process`, if it has one.
@@ -190,7 +192,6 @@ pub struct SideView {
 
 /// A message to draw.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct MessageView<'a> {
     /// The message with its sender and receiver.
     pub envelope: &'a Envelope,
@@ -215,11 +216,8 @@ pub struct MessageView<'a> {
     /// The digit key that delivers it.
     pub digit: Option<u8>,
     /// The row that its label keeps from step to step, among the labels at its anchor. It is an
-    /// index into `LaneColumn::rows_in_filling_order`, which lists the inner rows before the top
-    /// and bottom ones.
+    /// index into `LaneColumn::rows_in_filling_order`.
     pub assigned_row: Option<u8>,
-    /// Whether it is part of a crowd at the acceptors.
-    pub is_in_crowd: bool,
     /// The virtual time until it arrives, in timed mode.
     pub time_to_arrival: Option<Duration>,
 }
@@ -382,14 +380,13 @@ pub enum Prominence {
     Waiting,
     /// It can't be delivered. It is gray.
     Held,
-    /// It is held or in a crowd, and would distract. It is a dot, unless the screen has rows to
-    /// spare.
-    PreferablyDot,
+    /// It is held or in a crowd, and would distract. It is a dot on a screen of any size.
+    Folded,
     /// It is part of the label of an older message.
     Merged,
 }
 
-/// How a wire is drawn. Where there is no room for all wires, the earlier variant wins.
+/// How a wire is drawn. Where wires overlap, the earlier variant wins.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Stroke {
     /// `╏` The trail of the message that has just been delivered.

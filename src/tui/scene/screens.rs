@@ -235,6 +235,7 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         shows_details: view.shows_concept(HideableConcept::SandboxDetails),
         pictures_of_all_page_steps: Vec::new(),
         is_interactive: story.is_interactive,
+        folds_crowds: story.folds_crowds,
         is_timed_autoplay: input.is_timed_autoplay(),
     }
 }

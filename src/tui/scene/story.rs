@@ -38,6 +38,8 @@ pub(super) struct Story<'a> {
     pub(super) is_free_play: bool,
     /// Whether the user also picks each message, and so has to read all their labels.
     pub(super) is_choosing_messages: bool,
+    /// Whether the labels of a crowd fold into dots.
+    pub(super) folds_crowds: bool,
     /// Whether rejections and quorums are marked. They could answer a lesson's question.
     pub(super) marks_rejections_and_quorums: bool,
     /// Whether to mark a leader that has been replaced but doesn't know it yet.
@@ -78,6 +80,7 @@ impl<'a> Story<'a> {
         // During autoplay in timed mode, steps come so fast that highlighting them would flicker.
         let step = last_step_if_reported(input).filter(|_| !input.is_timed_autoplay());
         let next = input.next_message().filter(|_| !input.is_timed_autoplay());
+        let is_choosing_messages = is_choosing_messages || input.is_selecting_message();
         Self {
             step,
             subject: if input.is_animating_delivery() {
@@ -90,7 +93,9 @@ impl<'a> Story<'a> {
             is_broadcast: is_broadcast(input),
             is_interactive: true,
             is_free_play: matches!(input.screen, ScreenKind::FreePlay(_)),
-            is_choosing_messages: is_choosing_messages || input.is_selecting_message(),
+            is_choosing_messages,
+            // Timed autoplay marks no message as next or just sent, so nearly all labels would fold.
+            folds_crowds: !is_choosing_messages && !input.is_timed_autoplay(),
             marks_rejections_and_quorums: true,
             marks_outdated_leaders: match input.screen {
                 ScreenKind::FreePlay(Some(page)) => !page.frame.hides_marks(),

@@ -109,7 +109,8 @@ fn autoplay_and_slides_are_animated_too() {
 #[test]
 fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
     let mut tui = super::dense_screens::sandbox_after_takeover();
-    tui.resize(100, 30).press("3 3");
+    // In a lower lane, the replies wait right next to A0, and have no way to travel.
+    tui.resize(100, 36).press("3 3");
     let screens = record_animation(animated(tui).press("3"));
     let has_both = |shared: &str, single: &str| {
         screens
@@ -118,7 +119,7 @@ fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
             .any(|text| text.contains(shared) && text.contains(single))
     };
     assert!(has_both("3–4", "p2a(⟨0.1, 3, C⟩)"), "{}", screens[2]);
-    assert!(has_both("p2b(0.1) slots 1–3", "p2b(0.1, 3)"));
+    assert!(has_both("p2b(0.1) slots 1–3", "p2b(0.1, 3)"), "{}", screens[screens.len() - 2]);
 }
 
 #[test]

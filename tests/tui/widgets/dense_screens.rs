@@ -8,6 +8,7 @@
 use paxoscope::engine::protocol::{AcceptorId, Slot};
 use paxoscope::tui::app::Session;
 use paxoscope::tui::scene::Scene;
+use paxoscope::tui::scene::picture::Prominence;
 use paxoscope::tui::widgets::screens::phone;
 use paxoscope::tui::widgets::{
     DisplayOptions, buffer_to_string, render_cluster, render_cluster_to_fit,
@@ -81,18 +82,16 @@ fn phone_says_how_many_messages_a_digit_stands_for() {
 }
 
 #[test]
-fn large_terminal_is_filled_and_has_dots_only_beside_a_label() {
+fn large_terminal_is_filled_and_folds_like_a_small_one() {
     for seed in crate::seeds(scaled_case_count(3).max(2)) {
         play_at_random(seed, (200, 50), |tui| {
             let screen = DrawnScreen::of(tui);
             let text = screen.to_string();
             assert!(text.starts_with(" Sandbox") && text.lines().count() == 50, "{screen}");
-            // Dots share the row of a label only if their column has no free row.
-            for (_, dot) in screen.dots() {
-                let row = text.lines().nth(dot.y.into()).unwrap();
-                let before: String =
-                    row.chars().take(dot.x.into()).skip(dot.x.saturating_sub(44).into()).collect();
-                assert!(before.contains('(') || before.contains("slots"), "{screen}");
+            let messages = tui.scene().picture.messages;
+            for folded in messages.iter().filter(|message| message.prominence == Prominence::Folded)
+            {
+                assert_eq!(screen.message_label(folded.envelope), None, "{screen}");
             }
         });
     }
@@ -119,9 +118,8 @@ fn slides_show_their_arrowheads_vote_count_and_lost_vote_and_the_title_only_once
 }
 
 #[test]
-fn line_of_a_broadcast_never_runs_past_the_label_of_another_leader() {
-    let screen = DrawnScreen::of(&sandbox_after("elect L0; elect L1"));
-    assert_eq!(screen.lane_cells("│"), [], "{screen}");
+fn broadcast_has_its_wires_beside_the_labels_of_another_leader() {
+    super::wires::assert_broadcast_fans_out(&sandbox_after("elect L0; elect L1"));
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn crowd() -> Tui {
 fn is_folded(tui: &Tui) -> bool {
     let messages = tui.scene().picture.messages;
     let mut waiting = messages.iter().filter(|message| message.state == MessageState::Deliverable);
-    waiting.any(|message| message.prominence == Prominence::PreferablyDot)
+    waiting.any(|message| message.prominence == Prominence::Folded)
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn only_messages_at_the_acceptors_fold_and_folding_does_not_flicker() {
         folded.push(is_folded(tui.press("space")));
         let messages = tui.scene().picture.messages;
         let waiting = messages.iter().filter(|message| message.state == MessageState::Deliverable);
-        for dot in waiting.filter(|message| message.prominence == Prominence::PreferablyDot) {
+        for dot in waiting.filter(|message| message.prominence == Prominence::Folded) {
             let process = anchor_in_flight(dot.envelope);
             assert!(matches!(process, ProcessId::Acceptor(_)) && !dot.is_next && !dot.is_just_sent);
         }
@@ -97,13 +97,13 @@ fn only_messages_at_the_acceptors_fold_and_folding_does_not_flicker() {
 }
 
 #[test]
-fn after_a_rejection_in_a_duel_only_new_messages_and_the_next_message_have_labels() {
+fn after_a_rejection_in_a_duel_only_the_new_messages_have_labels() {
     let mut tui = slide(31, 1);
     tui.press("D").repeat(">", 5);
     tui.press_until("space", 40, |tui| tui.text().contains("L0 is preempted"));
     let screen = DrawnScreen::of(tui.shows("rejects").does_not_show("delivered"));
     let sent = tui.run_tree().last_step().unwrap().sent_messages();
-    let expected = sent.chain(tui.next_message()).sorted();
+    let expected = sent.sorted();
     let labeled = screen.labels().map(|(envelope, _)| envelope).sorted();
     assert!(labeled.eq(expected), "{screen}");
 }
@@ -197,7 +197,10 @@ fn word_delivered_never_overwrites_its_label_on_a_phone() {
         let cluster = phone::render_cluster_if_visible(&tui.app, (width, 18));
         let text = cluster.map(|(buf, _)| buffer_to_string(&buf)).unwrap_or_default();
         for line in text.lines() {
-            if let Some((label, _)) = line.split_once(" delivered") {
+            if let Some((label, _)) = line.split_once(" delivered")
+// The word may also stand on the trail, or beside it.
+&& !label.trim_end().ends_with(['╏', '╍'])
+            {
                 assert!(label.contains(['▲', '▼', '◀']), "{text}");
                 assert!(label.ends_with(char::is_alphanumeric) || label.ends_with(')'), "{text}");
                 tags += 1;
@@ -210,15 +213,21 @@ fn word_delivered_never_overwrites_its_label_on_a_phone() {
 #[test]
 fn screen_says_how_to_unfold_the_dots_while_it_has_some() {
     crowd().shows("[↓] unfold").press("down").does_not_show("unfold");
-    crowd().resize(200, 55).does_not_show("unfold");
+    crowd().resize(200, 55).shows("[↓] unfold");
 }
 
 #[test]
-fn lone_dot_says_as_much_as_the_wires_leave_room_for_and_can_be_clicked() {
+fn lone_dot_keeps_its_words_from_step_to_step_and_can_be_clicked() {
     let mut tui = sandbox();
     tui.press("> p L 0").shows("3● L0 p1a  ▼");
-    tui.press("space space").shows("3● L0 p1a(0.0)");
-    tui.click_on("L0 p1a(0.0)").shows("A2 adopts ballot 0.0");
+    tui.press("space space").shows("3● L0 p1a  ▼");
+    tui.click_on("L0 p1a").shows("A2 adopts ballot 0.0");
+}
+
+#[test]
+fn two_dots_say_what_they_are_in_a_takeover_but_not_in_a_duel() {
+    sandbox().press("v end space").shows("3● L0 p2a  ▼ 6● L1 p1a");
+    sandbox().press("D").repeat("space", 23).shows("1● 3●");
 }
 
 #[test]
@@ -234,7 +243,7 @@ fn folded_rejection_does_not_read_as_a_vote_for_the_winner() {
     tui.press("v end 2")
         .apply("slow L0")
         .press("space space")
-        .shows("2● ✗ rejects 0.0")
+        .shows("2● ✗ to L0")
         .shows("1● p2b→L0");
 }
 

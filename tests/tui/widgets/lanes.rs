@@ -386,8 +386,8 @@ fn among_several_rejections_only_the_next_is_bold() {
 #[test]
 fn word_delivered_is_left_out_rather_than_written_over_another_label() {
     let mut tui = sandbox();
-    tui.repeat("space", 14).press("n L 0 A 0 enter").repeat("space", 8);
-    tui.shows("▲ A2→L1 p1b").does_not_show("delivered");
+    tui.repeat("space", 22).press("p L 0 space space");
+    tui.shows("▲ A1 p1b").does_not_show("delivered");
 }
 
 #[test]

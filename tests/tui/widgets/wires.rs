@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use itertools::{Itertools, iproduct};
 use paxoscope::engine::protocol::{Cluster, ProcessId};
 use paxoscope::engine::sim::Envelope;
+use paxoscope::engine::sim::rng::Rng;
 use paxoscope::tui::app::Session;
 use paxoscope::tui::scene::Scene;
 use paxoscope::tui::widgets::{DisplayOptions, buffer_to_string, render_cluster_to_fit};
@@ -17,7 +18,9 @@ use crate::common::screen::Tui;
 use crate::tui::fixtures::{
     DrawnScreen, cluster, continue_at_random, for_each_sampled_lesson_frame, page, sandbox, slide,
 };
-use crate::{full_case_count, reduced_in_debug_build, sample_in_debug_build, seeds};
+use crate::{
+    full_case_count, reduced_in_debug_build, sample_in_debug_build, scaled_case_count, seeds,
+};
 
 /// A move to a neighboring cell, as `(dx, dy)`.
 type Move = (i16, i16);
@@ -36,7 +39,6 @@ const EXITS: [(Move, &str); 4] = [
 struct Tree {
     cells: BTreeSet<Position>,
     messages: BTreeSet<Envelope>,
-    entered_from_the_side: BTreeSet<Envelope>,
     /// Each box, with the move that enters it.
     boxes: BTreeSet<(ProcessId, Move)>,
     arrowheads: BTreeSet<Move>,
@@ -105,9 +107,7 @@ impl Tracer {
                     let is_own_label = self.label_at(next).is_some_and(|(envelope, _)| {
                         self.box_at(moved(cell, (0, -step.1))) == Some(envelope.to)
                     });
-                    let has_side =
-                        EXITS[2..].iter().any(|&(side, _)| self.can_enter(moved(cell, side), side));
-                    self.can_enter(next, step) || (is_own_label && !has_side)
+                    self.can_enter(next, step) || (is_own_label && !self.has_line_beside(cell))
                 }
             };
             if has_exit {
@@ -123,16 +123,7 @@ impl Tracer {
             tree.boxes.insert((process, step));
         } else if let Some((envelope, area)) = self.label_at(cell) {
             tree.messages.insert(envelope.clone());
-            let start = area.as_position();
-            if self.screen.delivered_label() == Some(*area) {
-                let tip = self.arrowhead_at(start).unwrap();
-                assert!(cell == start || !is_vertical, "a trail misses {start}:\n{}", self.screen);
-                self.follow(moved(start, tip), tip, tree);
-            } else if is_vertical {
-                self.follow(moved(cell, step), step, tree);
-            } else {
-                tree.entered_from_the_side.insert(envelope.clone());
-            }
+            self.follow_through_label(*area, cell, step, tree);
         } else if self.can_enter(cell, step) || self.arrowhead_at(cell).is_some() {
             self.visit(cell, tree);
         } else {
@@ -144,22 +135,47 @@ impl Tracer {
         }
     }
 
-    /// If the label of `envelope` shares a box with a label from or to another process, returns that
-    /// box with the move that enters it. The wires of such a race may end at their labels.
-    fn box_of_race(&self, envelope: &Envelope) -> Option<(ProcessId, Move)> {
-        let (_, label) = self.labels.iter().find(|(labeled, _)| labeled == envelope)?;
-        let ends = |sent: &Envelope| BTreeSet::from([sent.from, sent.to]);
-        let rivals = self.labels.iter().filter(|(other, area)| {
-            ends(other) != ends(envelope) && Rect { y: label.y, ..*area }.intersects(*label)
-        });
-        let shared = rivals.flat_map(|(other, _)| &ends(other) & &ends(envelope)).collect_vec();
-        let (process, area) = self
-            .boxes
-            .iter()
-            .filter(|(process, _)| shared.contains(process))
-            .filter(|(_, area)| Rect { y: label.y, ..*area }.intersects(*label))
-            .max_by_key(|(_, area)| area.y)?;
-        Some((*process, if area.y < label.y { UP } else { DOWN }))
+    /// Follows a line that enters the `label` at `cell`, by `step`.
+    fn follow_through_label(&self, label: Rect, cell: Position, step: Move, tree: &mut Tree) {
+        if self.screen.delivered_label() == Some(label) {
+            let start = label.as_position();
+            let tip = self.arrowhead_at(start).unwrap();
+            self.follow(moved(start, tip), tip, tree);
+            return;
+        }
+        let sides = [(label.x.wrapping_sub(1), (-1, 0)), (label.right(), (1, 0))];
+        let side_exit = sides
+            .into_iter()
+            .map(|(x, side)| (Position::new(x, label.y), side))
+            .find(|&(next, side)| self.can_enter(next, side));
+        if step.0 == 0 {
+            let ahead = moved(cell, step);
+            match side_exit {
+                // The line turns under the label, as a bus does that comes from the side.
+                Some((next, _)) if !self.can_enter(ahead, step) => self.visit(next, tree),
+                _ => self.follow(ahead, step, tree),
+            }
+            return;
+        }
+        // A bus that enters from the side may lead on to a box, or through the label to its bend.
+        for (at, vertical) in iproduct!(label.positions(), [UP, DOWN]) {
+            let next = moved(at, vertical);
+            let is_foreign_tip = self
+                .arrowhead_at(next)
+                .is_some_and(|tip| tip != vertical || self.has_line_beside(next));
+            if self.can_enter(next, vertical) && !is_foreign_tip && self.box_at(next).is_none() {
+                self.visit(next, tree);
+            }
+        }
+        for (x, side) in sides {
+            if self.can_enter(Position::new(x, label.y), side) {
+                self.visit(Position::new(x, label.y), tree);
+            }
+        }
+    }
+
+    fn has_line_beside(&self, cell: Position) -> bool {
+        EXITS[2..].iter().any(|&(side, _)| self.can_enter(moved(cell, side), side))
     }
 
     fn can_enter(&self, cell: Position, (dx, dy): Move) -> bool {
@@ -215,11 +231,7 @@ pub(super) fn assert_wires_are_true(tui: &Tui) -> Vec<Envelope> {
         let joins_its_messages = |(forward, backward)| {
             let ends =
                 tree.messages.iter().flat_map(|sent| [(sent.to, forward), (sent.from, backward)]);
-            let mut reached = tree.boxes.clone();
-            reached.extend(
-                tree.entered_from_the_side.iter().filter_map(|sent| tracer.box_of_race(sent)),
-            );
-            reached == ends.collect() && !tree.arrowheads.contains(&backward)
+            tree.boxes == ends.collect() && !tree.arrowheads.contains(&backward)
         };
         assert!([(UP, DOWN), (DOWN, UP)].into_iter().any(joins_its_messages), "{tree:?}\n{screen}");
         let has_hub = tree.messages.iter().map(|sent| sent.from).all_equal()
@@ -291,7 +303,7 @@ fn arrow_of_a_lone_reply_stays_in_place_when_it_is_delivered() {
 
 /// Asserts that the last step sent three messages, and that each has a wire.
 #[track_caller]
-fn assert_broadcast_fans_out(tui: &Tui) {
+pub(super) fn assert_broadcast_fans_out(tui: &Tui) {
     let wired = assert_wires_are_true(tui);
     let sent = tui.run_tree().last_step().unwrap().sent_messages();
     assert_eq!(sent.filter(|sent| wired.contains(sent)).count(), 3, "{}", tui.text());
@@ -308,6 +320,82 @@ fn leftover_messages_do_not_cost_a_new_leader_its_fan() {
         for keys in ["c L 0 >", "c L 0 > >"] {
             assert_broadcast_fans_out(slide(32, 1).resize(width, height).press(keys));
         }
+    }
+}
+
+/// Starts one of the `stories` in a random state and at a random size from 100x30 on, and calls `check`
+/// at each of its steps with the messages that have a wire.
+fn play_at_random_size(seed: u64, stories: &[&str], mut check: impl FnMut(&Tui, &[Envelope])) {
+    let mut rng = Rng::new(seed);
+    let mut pick = |range: std::ops::RangeInclusive<u16>| *rng.pick(&range.collect_vec()).unwrap();
+    let mut tui = Tui::of(Session::default_sandbox());
+    tui.resize(pick(100..=240), pick(30..=60)).repeat("space", pick(5..=80).into());
+    tui.press(rng.pick(stories).unwrap());
+    for _ in 0..25 {
+        check(&tui, &assert_wires_are_true(&tui));
+        tui.press("space");
+    }
+}
+
+const TAKEOVERS: [&str; 5] = ["c L 0", "p L 0", "e L 1", "v", "c A 1 p L 0"];
+
+#[test]
+fn new_p1a_or_p2a_has_a_wire_to_every_acceptor_in_random_takeovers_and_duels() {
+    let mut requests = 0;
+    for (seed, stories) in iproduct!(seeds(scaled_case_count(40)), [&TAKEOVERS[..], &["D"]]) {
+        play_at_random_size(seed, stories, |tui, wired| {
+            let sent = tui.run_tree().last_step().unwrap().messages_put_in_flight();
+            for request in sent.filter(|sent| matches!(sent.to, ProcessId::Acceptor(_))) {
+                // The p2a messages of several slots share a label, and its wire.
+                let key = |sent: &Envelope| (sent.to, sent.message.kind(), sent.message.ballot());
+                assert!(
+                    wired.iter().map(key).contains(&key(request)),
+                    "{request:?}\n{}",
+                    tui.text()
+                );
+                requests += 1;
+            }
+        });
+    }
+    assert!(requests > reduced_in_debug_build(300), "{requests}");
+}
+
+#[test]
+fn label_at_an_acceptor_hardly_ever_lacks_its_wire_in_random_takeovers_and_duels() {
+    let (mut labels, mut without_wire) = (0, 0);
+    for (seed, stories) in iproduct!(seeds(scaled_case_count(20)), [&TAKEOVERS[..], &["D"]]) {
+        play_at_random_size(seed, stories, |tui, wired| {
+            for (message, _) in DrawnScreen::of(tui).labels() {
+                if message.message.request_made_or_answered().is_some()
+                    && tui.world().is_up(message.from)
+                {
+                    labels += 1;
+                    without_wire += usize::from(!wired.contains(message));
+                }
+            }
+        });
+    }
+    assert!(without_wire * 50 < labels, "{without_wire} of {labels}");
+}
+
+#[test]
+fn broadcast_has_its_fan_beside_a_rival_under_a_rejection_and_on_a_large_screen() {
+    assert_broadcast_fans_out(slide(24, 1).resize(100, 30).press("e L 1"));
+    assert_broadcast_fans_out(sandbox().resize(160, 45).press("> > > c L 0 > >"));
+    for frame in [2, 3, 5] {
+        let tui = slide(29, frame);
+        assert_eq!(assert_wires_are_true(&tui).len(), 4, "{}", tui.text());
+    }
+}
+
+#[test]
+fn fan_to_five_acceptors_stays_while_the_first_ones_reply() {
+    let mut tui = slide(31, 1);
+    tui.press("o right right enter");
+    for _ in 0..4 {
+        let (screen, wired) = (DrawnScreen::of(&tui), assert_wires_are_true(&tui));
+        assert!(screen.labels().all(|(message, _)| wired.contains(message)), "{screen}");
+        tui.press("space");
     }
 }
 
@@ -332,10 +420,10 @@ fn winning_reply_keeps_its_trail_above_the_labels_of_two_slots() {
 }
 
 #[test]
-fn race_between_two_leaders_has_two_wires_and_no_arrowhead_that_picks_a_winner() {
+fn race_between_two_leaders_has_two_wires_that_both_reach_the_acceptor() {
     for tui in [page("acceptors", 13), page("leader-election", 6)] {
         assert_eq!(assert_wires_are_true(&tui).len(), 2, "{}", tui.text());
-        assert_eq!(DrawnScreen::of(&tui).lane_cells("▼"), []);
+        assert_eq!(DrawnScreen::of(&tui).lane_cells("▼").len(), 2);
     }
 }
 

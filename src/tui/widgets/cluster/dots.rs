@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! 2● 5●       waiting, each after the digit key that delivers it
-//! 3● L0 p1a   waiting alone, with as many words as fit
+//! 3● L0 p1a   waiting alone, with words that say what it is
 //! +●●         waiting, without digits
 //! ▿●● held    can't be delivered
 //! held ●●▹║   held by the wall, ║, of a partition
@@ -22,14 +22,13 @@ use crate::engine::sim::Envelope;
 use crate::tui::app::ClickTarget;
 use crate::tui::scene::picture::MessageState;
 use crate::tui::widgets::ClickAreas;
-use crate::tui::widgets::text::{clipped_column_areas, message_style};
+use crate::tui::widgets::text::{clipped_column_areas, display_width, message_style};
 use crate::tui::widgets::theme::{DIM, KEYCAP, PLAIN};
 
 /// More dots than this can't be told apart at a glance, so their number is written instead.
 const MAX_DOTS: usize = 6;
 
 /// The messages to draw as dots.
-#[derive(Default)]
 pub(super) struct Dots<'a> {
     labels: Vec<MessageLabel<'a>>,
 }
@@ -61,8 +60,13 @@ impl<'a> Dots<'a> {
         self.labels.is_empty()
     }
 
-    pub(super) fn append(&mut self, other: Self) {
-        self.labels.extend(other.labels);
+    /// If the dots stand for two labels, returns those of each.
+    pub(super) fn split_pair(&self) -> Option<[Self; 2]> {
+        self.labels.iter().map(|label| Self { labels: vec![*label] }).collect_array()
+    }
+
+    pub(super) fn width_without_words(&self) -> u16 {
+        self.format(DotFormat::WithoutWords).width()
     }
 
     /// Returns `true` if a message is held by a wall in `direction`.
@@ -82,22 +86,17 @@ impl<'a> Dots<'a> {
             .unwrap_or_else(|| self.format(CountOnly))
     }
 
-    /// Returns the ways to write the dots with words, the longest first. A lone dot that can be
-    /// delivered names its message.
-    pub(super) fn wordings(&self, format: DotFormat) -> Vec<DotRow<'a>> {
-        let after_last_dot = |words: String| {
-            let mut row = self.format(format);
-            if let Some((dot, _)) = row.pieces.last_mut() {
-                dot.content.to_mut().push_str(&words);
-            }
-            row
-        };
-        match self.labels[..] {
-            [lone] if lone.message.is_deliverable() && lone.message.merged_slots.is_empty() => {
-                lone.words_for_dot().map(after_last_dot).into()
-            }
-            _ => vec![self.format(format)],
-        }
+    /// If the dots stand for one label that can be delivered, returns them with words that say what
+    /// it is, in at most `width` cells.
+    pub(super) fn named(&self, width: u16) -> Option<DotRow<'a>> {
+        let lone =
+            self.labels.iter().exactly_one().ok().filter(|label| label.message.is_deliverable())?;
+        let mut row = self.format(DotFormat::WithoutWords);
+        let fits = |words: &String| row.width() + display_width(words) <= width;
+        let words = lone.words_for_dot().into_iter().find(fits)?;
+        let (last_dot, _) = row.pieces.last_mut()?;
+        last_dot.content.to_mut().push_str(&words);
+        Some(row)
     }
 
     fn format(&self, format: DotFormat) -> DotRow<'a> {

@@ -15,10 +15,10 @@ use std::collections::BTreeMap;
 use ratatui::buffer::Buffer;
 
 use super::draw_boxes;
+use super::lane::LaneMessage;
 use super::layout::{ClusterLayout, MAX_BOX_WIDTH};
 use super::measure::needed_rows_in_figure;
 use super::node::MIN_PADDED_BOX_WIDTH;
-use super::stack::LabelInColumn;
 use crate::tui::scene::picture::ClusterPicture;
 
 /// The width that is tried first, in columns.
@@ -50,7 +50,7 @@ fn has_room_for_labels(layout: &ClusterLayout<'_>) -> bool {
     let has_all_clients = layout.clients.len() == layout.picture.clients.len();
     let are_boxes_padded =
         layout.nodes.iter().all(|node| node.box_area.width >= MIN_PADDED_BOX_WIDTH);
-    let do_labels_fit = LabelInColumn::all(layout).all(|entry| {
+    let do_labels_fit = LaneMessage::all(layout).all(|entry| {
         entry.column.label_area().width >= entry.label.full_width().saturating_add(LABEL_GAP)
             || entry.column.area.width >= MAX_BOX_WIDTH
     });

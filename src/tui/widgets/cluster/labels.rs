@@ -170,6 +170,18 @@ impl MessageLabel<'_> {
         self.width_of(self.shortest_ends(), contents) + display_width(&self.required_tag())
     }
 
+    /// Like [`Self::compact_width`], but the pvalues of a p1b may be reduced to their commands or to
+    /// their number, and a rejection to its kind and its note.
+    pub(super) fn short_width(self) -> u16 {
+        let width_of = |contents| self.width_of(self.shortest_ends(), contents);
+        if self.message.is_rejection() {
+            return width_of(Contents::KindOnly);
+        }
+        let with_commands = width_of(Contents::WithShortPvalues(Detail::Compact));
+        with_commands.min(width_of(Contents::WithPvalueCount(Detail::Compact)))
+            + display_width(&self.required_tag())
+    }
+
     /// Returns the width below which the label has to drop some of the message's contents.
     pub(super) fn min_complete_width(self) -> u16 {
         self.width_of(self.shortest_ends(), Contents::WithBarePvalue)
@@ -261,19 +273,17 @@ impl MessageLabel<'_> {
         }
     }
 
-    /// Returns the words that may follow the message's dot, the longest first.
-    pub(super) fn words_for_dot(self) -> [String; 3] {
-        let Envelope { from, to, .. } = self.message.envelope;
-        // A rejection carries the winner's ballot, so its contents would read as a vote for that.
-        if let Some(rejection) = self.message.rejection {
-            return [format!(" ✗ {rejection}"), format!(" ✗ to {to}"), " ✗".to_owned()];
+    /// Returns the words that may follow the message's dot, the longest first. They are short enough
+    /// to stay the same whether or not a wire passes through the middle of the column.
+    pub(super) fn words_for_dot(self) -> [String; 2] {
+        let Envelope { from, to, message } = self.message.envelope;
+        let kind = message.kind();
+        match self.message.rejection {
+            Some(Rejection::Awaited(_)) => [format!(" ✗ to {to}"), " ✗".to_owned()],
+            Some(Rejection::Late | Rejection::Ignored) => [" ✗ late".to_owned(), " ✗".to_owned()],
+            None if self.is_at_sender() => [format!(" {kind}→{to}"), format!(" {kind}")],
+            None => [format!(" {from} {kind}"), format!(" {kind}")],
         }
-        let with_other_end = |text: &str| {
-            if self.is_at_sender() { format!(" {text}→{to}") } else { format!(" {from} {text}") }
-        };
-        let contents = self.contents_text(Contents::WithPvalueCount(Detail::Compact));
-        let kind = self.contents_text(Contents::KindOnly);
-        [with_other_end(&contents), with_other_end(&kind), format!(" {kind}")]
     }
 
     fn longest_text_within(self, width: u16) -> String {
@@ -373,6 +383,14 @@ impl MessageLabel<'_> {
                 has_note,
                 has_space_after_arrowhead: false,
             });
+            // The narration of a delivered rejection names its ballot, so the note matters more.
+            if has_note && self.message.is_just_delivered() && self.message.is_rejection() {
+                wordings.push(Wording {
+                    has_note,
+                    has_space_after_arrowhead: true,
+                    ..self.shortest_wording()
+                });
+            }
         }
         let shortest = self.shortest_wording();
         wordings.extend([Wording { has_space_after_arrowhead: true, ..shortest }, shortest]);

@@ -120,19 +120,21 @@ impl LaneColumn {
         if envelope.to == self.process { toward_box } else { toward_box.opposite() }
     }
 
-    /// Returns the box of the column's process, and the *hub*: the box at the other end of
-    /// `envelope`. Returns `None` unless they face each other across the lane.
-    pub(super) fn own_box_and_hub(
-        self,
-        layout: &ClusterLayout<'_>,
-        envelope: &Envelope,
-    ) -> Option<[Rect; 2]> {
-        let hub = if self.process == envelope.from { envelope.to } else { envelope.from };
-        layout.boxes_across_one_lane(self.process, hub)
+    /// Returns the *hub* of `envelope`: the box at its other end, if that is right across the lane.
+    pub(super) fn hub(self, layout: &ClusterLayout<'_>, envelope: &Envelope) -> Option<Rect> {
+        let other_end = if self.process == envelope.from { envelope.to } else { envelope.from };
+        let [own_box, hub] = layout.boxes_across_one_lane(self.process, other_end)?;
+        // Above a row of more boxes, or at a wall, a message may wait in another box's column.
+        (own_box.x == self.area.x && own_box.width >= self.area.width).then_some(hub)
     }
 
-    /// Returns the `x` that waiting labels leave free. The label of a delivered message starts there.
-    pub(super) fn gutter_x(self) -> u16 {
+    /// Returns the leftmost and the rightmost `x` at which a wire can meet the column's box.
+    pub(super) const fn edges(self) -> [u16; 2] {
+        [self.area.x + 1, self.area.right() - 2]
+    }
+
+    /// Returns the `x` that labels leave free, so that they don't run into each other.
+    fn gutter_x(self) -> u16 {
         let padding = u16::from(self.area.width >= MIN_PADDED_BOX_WIDTH);
         self.area.x + padding
     }
@@ -159,14 +161,23 @@ impl LaneColumn {
         rows
     }
 
-    /// Like [`Self::rows`], but with the lane's top and bottom rows at the end. Wires turn and end
-    /// in those rows, so labels take them last.
+    /// Returns how many rows stay empty across from the box if `count` labels fill the column.
+    pub(super) fn rows_left_at_far_side(self, count: usize) -> u16 {
+        let filled = self.rows_in_filling_order().into_iter().take(count);
+        let is_empty = |row: &Rect| filled.clone().all(|other| other != *row);
+        self.rows().into_iter().rev().take_while(is_empty).count() as u16
+    }
+
+    /// Like [`Self::rows`], but labels first take the inner rows, then the one next to the box, which
+    /// is for arrowheads, and last the farthest, which are for buses.
     pub(super) fn rows_in_filling_order(self) -> Vec<Rect> {
         let mut rows = self.rows();
-        if let [inner @ .., _] = &mut rows[..]
-            && !inner.is_empty()
-        {
-            inner.rotate_left(1);
+        // Only acceptors reply at once, so that requests and replies each need a bus.
+        let is_at_acceptor = matches!(self.process, ProcessId::Acceptor(_));
+        let bus_rows = if is_at_acceptor && rows.len() > 3 { 2 } else { 1 };
+        if rows.len() > bus_rows {
+            let before_buses = rows.len() - bus_rows;
+            rows[..before_buses].rotate_left(1);
         }
         rows
     }

@@ -24,7 +24,7 @@
 //! every step of the page. If the rule above falls short of a needed height, the rows are handed
 //! out again, starting with the needed heights. The labels with which a question or a task opens
 //! come first of all. If the page lists `clients` but not `details`, their boxes come right after
-//! the needed heights.
+//! the needed heights. Then come the rows in which the page's wires turn.
 //!
 //! The replicas and leaders may leave room beside them for the *grids* of logs and of votes.
 
@@ -49,8 +49,6 @@ pub(in crate::tui::widgets) const COMFORTABLE_BOX_WIDTH: u16 = 26;
 /// The sides of a partition make room for the grids only if their boxes stay this wide.
 const MIN_PARTITIONED_BOX_WIDTH: u16 = 22;
 pub(in crate::tui::widgets) const MAX_BOX_WIDTH: u16 = 44;
-/// From this height on, a message is drawn as a dot (`●`) only if no row is free for its text.
-const MIN_HEIGHT_WITH_ROWS_TO_SPARE: u16 = 36;
 /// Once all heights are comfortable, a box with a list gets one more row per this many spare rows.
 const SPARE_ROWS_PER_EXTRA_LIST_ROW: u16 = 8;
 /// A lane grows to at most this multiple of its comfortable height.
@@ -87,7 +85,6 @@ pub(super) struct ClusterLayout<'a> {
     /// A cluster that is not partitioned has a single side.
     pub(super) sides: Vec<PartitionSide<'a>>,
     pub(super) grids: GridAreas,
-    pub(super) has_rows_to_spare: bool,
 }
 
 /// The room that the boxes have left for the grids.
@@ -106,6 +103,8 @@ pub(super) struct LaneAndTextRows {
     pub(super) text: u16,
     /// The part of `lane` for messages that the reader has to choose between. It is given out first.
     pub(super) choices: u16,
+    /// `lane`, plus the rows in which wires turn. Those are given out after the text has its rows.
+    pub(super) lane_with_wires: u16,
 }
 
 impl LaneAndTextRows {
@@ -114,6 +113,7 @@ impl LaneAndTextRows {
             lane: self.lane.max(other.lane),
             text: self.text.max(other.text),
             choices: self.choices.max(other.choices),
+            lane_with_wires: self.lane_with_wires.max(other.lane_with_wires),
         }
     }
 }
@@ -323,7 +323,6 @@ impl<'a> ClusterLayout<'a> {
             nodes,
             clients: place_boxes(&clients, &sides, without_grid_columns(client_area, log_grid)),
             caption,
-            has_rows_to_spare: has_rows_to_spare(area),
             grids: GridAreas {
                 beside_replicas: log_grid.map(|area| area.inner(GRID_MARGIN)),
                 beside_leaders: vote_grid.map(|area| area.inner(GRID_MARGIN)),
@@ -364,7 +363,7 @@ impl RoleBand {
             lane_rows: 1,
             text_rows: required.count().max(1) as u16,
             needed: LaneAndTextRows::default(),
-            comfortable: LaneAndTextRows { lane, text, choices: 0 },
+            comfortable: LaneAndTextRows { lane, text, ..LaneAndTextRows::default() },
             has_list,
         })
     }
@@ -376,17 +375,13 @@ impl RoleBand {
         needs.fold(LaneAndTextRows::default(), LaneAndTextRows::max)
     }
 
-    const fn has_at_least(&self, need: LaneAndTextRows) -> bool {
-        self.lane_rows >= need.lane && self.text_rows >= need.text
+    fn has_at_least(&self, need: LaneAndTextRows) -> bool {
+        self.lane_rows >= need.lane.max(need.lane_with_wires) && self.text_rows >= need.text
     }
 
     const fn height(&self) -> u16 {
         self.lane_rows + self.text_rows + BORDER_ROWS
     }
-}
-
-pub(super) const fn has_rows_to_spare(area: Rect) -> bool {
-    area.height >= MIN_HEIGHT_WITH_ROWS_TO_SPARE
 }
 
 fn height_without_clients(picture: &ClusterPicture<'_>, role_bands: &[RoleBand]) -> u16 {
@@ -444,6 +439,9 @@ impl SpareRows {
         let mut client_rows = 0;
         if has_clients && !picture.shows_details {
             client_rows = self.take(if self.0 >= CLIENT_BOX_ROWS { CLIENT_BOX_ROWS } else { 1 });
+        }
+        for band in role_bands.iter_mut().rev() {
+            band.lane_rows += self.take(band.needed.lane_with_wires.saturating_sub(band.lane_rows));
         }
         let (upper, lower) = role_bands.split_at_mut(role_bands.len().saturating_sub(2));
         self.grow(lower, HeightGoal::Comfortable, half);

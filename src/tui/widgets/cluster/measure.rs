@@ -6,10 +6,9 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
-use ratatui::layout::Rect;
 
+use super::lane::LaneMessage;
 use super::layout::{ClusterLayout, LaneAndTextRows};
-use super::stack::LabelInColumn;
 use crate::engine::narration::ProcessGroup;
 use crate::tui::scene::picture::ClusterPicture;
 
@@ -18,6 +17,8 @@ use crate::tui::scene::picture::ClusterPicture;
 const WIRE_ROWS: u16 = 3;
 /// On screen, a lane asks for no more rows than this. Messages without a row are drawn as dots.
 const MAX_NEEDED_LANE_ROWS: u16 = 3;
+/// On screen, a lane also asks for a row for each tree of wires, up to this many.
+const MAX_BUS_ROWS: usize = 2;
 
 type NeededRowsByRole = BTreeMap<ProcessGroup, LaneAndTextRows>;
 
@@ -27,8 +28,8 @@ pub(super) fn needed_rows_on_screen(draft: &ClusterLayout<'_>) -> NeededRowsByRo
     for placed_node in &draft.nodes {
         // A lane that is in use gets at least one row, even if no measured step used it: a student
         // may stray from a task's solution.
-        let is_in_lane = |entry: LabelInColumn<'_>| entry.column.lane.y == placed_node.lane.y;
-        let is_lane_used = draft.picture.is_free_play || LabelInColumn::all(draft).any(is_in_lane);
+        let is_in_lane = |entry: LaneMessage<'_>| entry.column.lane.y == placed_node.lane.y;
+        let is_lane_used = draft.picture.is_free_play || LaneMessage::all(draft).any(is_in_lane);
         if let Some(role) = ProcessGroup::of_process(placed_node.process) {
             let need = needs.entry(role).or_default();
             need.lane =
@@ -55,24 +56,29 @@ fn needed_rows_for<'a>(
     for (index, picture) in pictures.iter().enumerate() {
         let opens_exercise = index == 0 && draft.picture.is_on_exercise_page;
         let layout = ClusterLayout { picture, ..draft.clone() };
-        let (delivered, waiting): (Vec<_>, Vec<_>) =
-            LabelInColumn::all(&layout).partition(|entry| entry.label.message.is_just_delivered());
-        let mut choices = waiting.clone();
-        choices.retain(|entry| opens_exercise && entry.label.message.is_deliverable());
+        let messages = LaneMessage::all(&layout).collect_vec();
         for placed_node in &layout.nodes {
             let (Some(role), Some(node)) =
                 (ProcessGroup::of_process(placed_node.process), picture.node(placed_node.process))
             else {
                 continue;
             };
+            let in_lane =
+                messages.iter().filter(|message| message.column.lane.y == placed_node.lane.y);
+            let (delivered, waiting): (Vec<_>, Vec<&LaneMessage<'_>>) =
+                in_lane.partition(|message| message.view().is_just_delivered());
+            let choices =
+                waiting.iter().filter(|message| opens_exercise && message.view().is_deliverable());
             // A delivered message may reach across several columns, so it needs a row of its own.
-            let has_delivered =
-                delivered.iter().any(|entry| entry.column.lane.y == placed_node.lane.y);
+            let lane =
+                tallest_stack(waiting.iter().copied()).saturating_add(delivered.len() as u16);
+            let trees = waiting.iter().filter_map(|message| message.tree()).unique();
+            let bus_rows = trees.take(MAX_BUS_ROWS).count() as u16;
             let need = needs.entry(role).or_default();
             *need = need.max(LaneAndTextRows {
-                lane: tallest_stack(&waiting, placed_node.lane)
-                    .saturating_add(has_delivered.into()),
-                choices: tallest_stack(&choices, placed_node.lane),
+                lane,
+                lane_with_wires: lane.min(MAX_NEEDED_LANE_ROWS) + bus_rows,
+                choices: tallest_stack(choices.copied()),
                 text: node.rows_for_all_text(placed_node.box_area.width),
             });
         }
@@ -80,8 +86,7 @@ fn needed_rows_for<'a>(
     needs
 }
 
-/// Returns the largest number of `labels` that share a column in the rows of `lane`.
-fn tallest_stack(labels: &[LabelInColumn<'_>], lane: Rect) -> u16 {
-    let columns = labels.iter().map(|entry| entry.column.area).filter(|column| column.y == lane.y);
-    columns.counts().into_values().max().unwrap_or(0) as u16
+/// Returns the largest number of `messages` that share a column.
+fn tallest_stack<'a>(messages: impl Iterator<Item = &'a LaneMessage<'a>>) -> u16 {
+    messages.counts_by(|message| message.column.area).into_values().max().unwrap_or(0) as u16
 }

@@ -20,21 +20,26 @@
 //!
 //! 1. `layout` places the boxes and the lanes, in such a way that no message moves a box.
 //! 2. `node` draws each box.
-//! 3. `message_layer` places and draws the messages. `wires` connects them to the boxes, along the
-//!    paths that `router` finds.
+//! 3. `message_layer` places and draws the messages and their wires. It explains its own stages.
 //!
 //! If the boxes don't fit, `table` draws one line per process instead.
 
+mod animation;
+mod arrangement;
+mod channel;
+mod claims;
+mod delivered;
 mod dots;
+mod feet;
 mod fields;
 mod figure;
 mod labels;
+mod lane;
 mod lane_column;
 mod layout;
 mod measure;
 mod message_layer;
 mod node;
-mod router;
 mod stack;
 mod table;
 mod wires;
@@ -44,7 +49,6 @@ use std::collections::BTreeMap;
 pub(super) use figure::render_to_fit;
 pub(super) use layout::{COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH};
 use layout::{ClusterLayout, GridAreas};
-use message_layer::MessageLayer;
 use node::{fill_as_crashed, process_name_span};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect};
@@ -102,7 +106,7 @@ fn draw_boxes(layout: &ClusterLayout<'_>, buf: &mut Buffer, clicks: &mut ClickAr
     if layout.picture.explains_roles && layout.picture.messages.is_empty() {
         draw_role_captions(layout, buf);
     }
-    MessageLayer::new(layout).draw(buf, clicks);
+    message_layer::draw_messages(layout, buf, clicks);
 }
 
 /// Says what each role is for, in the empty lane above its boxes.
@@ -122,11 +126,6 @@ fn draw_role_captions(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
             Line::from(caption).centered().render(row, buf);
         }
     }
-}
-
-/// Returns `true` if, in `area`, some labels are dots only because too many messages are waiting.
-pub(super) fn collapses_crowded_labels_to_dots(picture: &ClusterPicture<'_>, area: Rect) -> bool {
-    picture.has_crowd_drawn_as_dots() && !layout::has_rows_to_spare(area)
 }
 
 /// Returns `true` if `area` is large enough to draw the cluster as boxes.

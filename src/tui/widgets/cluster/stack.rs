@@ -1,266 +1,278 @@
 //! Gives rows to a *stack*: the messages that wait next to one process's box, in one column of a
-//! lane (the gap between two rows of boxes).
+//! lane (the gap between two rows of boxes). The wires are already there.
 //!
 //! ```text
-//!   4▾ L1 p1a(0.1)              a label
-//!   1▾ L0 p2a(⟨0.0, 1, A⟩)      a label
-//!   7● +●●                      dots, for the messages that got no row
+//!              ╭────────────
+//!     1▾ L0 p2a(⟨0.0, 1, A⟩)    a label, on the branch of its wire
+//!   7● +●●     ▼                dots, for the messages without a label
 //! ╭ Acceptor A0 ───────────╮
 //! ```
 //!
-//! The run assigns some messages a digit (the key that delivers them) and a row, so that their
-//! labels stay put from step to step. The other labels get the remaining rows. If there are too few
-//! rows, the messages that stand out least (see [`Prominence`]) become dots.
+//! The run assigns some messages a row, so that their labels stay put from step to step. A label
+//! takes that row if it is free, and otherwise the first free one.
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 use ratatui::layout::Constraint::Fill;
-use ratatui::layout::{Layout, Margin, Rect};
-use rustc_hash::FxHashMap;
+use ratatui::layout::{Layout, Position, Rect};
 
-use super::dots::{DotFormat, DotRow, Dots};
-use super::labels::{Direction, MessageLabel};
-use super::lane_column::LaneColumn;
-use super::layout::ClusterLayout;
-use super::router::middle;
-use crate::tui::scene::picture::{MessageView, Prominence};
+use super::channel::{Route, area_between, free_parts, middle, widen};
+use super::dots::{DotFormat, Dots};
+use super::labels::Direction;
+use super::lane::LaneMessage;
 
-const MIN_WIDTH_FOR_DOTS_BESIDE_LABEL: u16 = 19;
-/// The blank columns between a label and the dots in its row.
+/// The cells that wires at both edges of a column take from its labels.
+const WIDTH_OF_EDGE_WIRES: u16 = 5;
+/// Fits dots that are reduced to a count, such as `▿+9`.
+const MIN_DOTS_WIDTH: u16 = 3;
+/// The blank cells between a label and the dots in its row.
 const DOT_GAP: u16 = 1;
 
-/// A label that has a column, but no row yet.
+/// A message that wants a label.
 #[derive(Clone, Copy)]
-pub(super) struct LabelInColumn<'a> {
-    pub(super) label: MessageLabel<'a>,
-    pub(super) column: LaneColumn,
-    /// The rank of its message by age, from 0 for the oldest.
-    age_rank: usize,
+pub(super) struct WantedLabel<'a> {
+    pub(super) message: LaneMessage<'a>,
+    /// The width that wires have to leave it.
+    min_width: u16,
 }
 
-/// A label that has a row.
+/// A label that has a place.
 #[derive(Clone, Copy)]
 pub(super) struct LabelSpot<'a> {
-    pub(super) label: MessageLabel<'a>,
-    pub(super) column: LaneColumn,
-    /// The part of the row that is set aside for the label, whose text starts at its left edge.
+    pub(super) message: LaneMessage<'a>,
+    /// The part of a row that is set aside for it.
     pub(super) area: Rect,
+    /// `None` if it has no wire.
+    pub(super) route: Option<Route>,
 }
 
 /// Dots that have a place.
 pub(super) struct DotSpot<'a> {
-    pub(super) row: DotRow<'a>,
+    pub(super) dots: Dots<'a>,
+    /// The part of a row that is set aside for them.
     pub(super) area: Rect,
-    /// The same dots with words, the longest first. Words get only the room that the wires leave.
-    longer_rows: Vec<DotRow<'a>>,
+}
+
+/// What has its place in a lane before the stacks get theirs.
+pub(super) struct Obstacles<'r> {
+    pub(super) routes: &'r [Route],
+    /// The label of the delivered message.
+    pub(super) delivered: Option<Rect>,
 }
 
 /// The labels and the dots of one column.
-#[derive(Default)]
 pub(super) struct Stack<'a> {
-    pub(super) spots: Vec<LabelSpot<'a>>,
-    pub(super) dots: Option<DotSpot<'a>>,
-    /// The dots of a column that has no row left at all.
-    pub(super) dots_without_row: Dots<'a>,
+    pub(super) labels: Vec<LabelSpot<'a>>,
+    pub(super) dots: Vec<DotSpot<'a>>,
 }
 
-impl<'a> LabelInColumn<'a> {
-    /// Returns all labels. A message is left out if neither its sender nor its receiver has a box.
-    pub(super) fn all(layout: &ClusterLayout<'a>) -> impl Iterator<Item = Self> {
-        // Hundreds of messages may wait on one link, so its column is cached.
-        let mut columns = FxHashMap::default();
-        let messages = layout.picture.messages.iter().filter(|message| message.has_own_label());
-        messages.enumerate().filter_map(move |(age_rank, message)| {
-            let cached_column =
-                columns.entry((message.envelope.from, message.envelope.to, message.state));
-            let column = (*cached_column.or_insert_with(|| LaneColumn::of(layout, message)))?;
-            let label = MessageLabel {
-                message,
-                anchor: column.process,
-                direction: column.direction_of(message.envelope),
-                picture: layout.picture,
-                relies_on_wire: false,
-            };
-            Some(Self { label, column, age_rank })
-        })
-    }
-
-    pub(super) const fn at(self, area: Rect) -> LabelSpot<'a> {
-        LabelSpot { label: self.label, column: self.column, area }
-    }
-}
-
-impl<'a> LabelSpot<'a> {
-    /// Puts `dots` at the end of the spot, in the room that the label can spare.
-    pub(super) fn share_row_with(
-        &mut self,
-        dots: &Dots<'a>,
-        longest_format: DotFormat,
-    ) -> DotSpot<'a> {
-        // A blank column keeps the dots from seeming to belong to the next label.
-        let needed = self.label.compact_width() + 2 * DOT_GAP;
-        let row = dots.format_to_fit(longest_format, self.area.width.saturating_sub(needed));
-        let has_margin =
-            self.label.essential_width() + row.width() + 2 * DOT_GAP <= self.area.width;
-        let end = self.area.right()
-            - u16::from(has_margin && !dots.is_any_held_at_wall(Direction::Right));
-        let x = end.saturating_sub(row.width()).max(self.area.x);
-        let area = Rect::new(x, self.area.y, end - x, 1);
-        self.area.width = (x - self.area.x).saturating_sub(DOT_GAP);
-        DotSpot { row, area, longer_rows: Vec::new() }
-    }
-}
-
-impl<'a> DotSpot<'a> {
-    /// Places `dots` in a `free_row`: at its start or, if a wall on the right holds them, at its end.
-    fn in_own_row(dots: &Dots<'a>, longest_format: DotFormat, free_row: Rect) -> Self {
-        if dots.is_any_held_at_wall(Direction::Right) {
-            let row = dots.format_to_fit(longest_format, free_row.width);
-            let width = row.width().min(free_row.width);
-            let area = Rect { x: free_row.right() - width, width, ..free_row };
-            return Self { row, area, longer_rows: Vec::new() };
-        }
-        let row = dots.format_to_fit(DotFormat::WithoutWords, free_row.width);
-        let area = Rect { width: row.width().min(free_row.width), ..free_row };
-        let mut longer_rows = dots.wordings(longest_format);
-        longer_rows.retain(|row| row.width() <= free_row.width);
-        Self { row, area, longer_rows }
-    }
-
-    /// Adds as many words as fit, with a blank column before the first of the `obstacles`.
-    pub(super) fn add_words(&mut self, obstacles: &[Rect]) {
-        let fits = |row: &DotRow<'_>| {
-            let with_gap = Rect { width: row.width() + DOT_GAP, ..self.area };
-            !obstacles.iter().any(|obstacle| obstacle.intersects(with_gap))
+impl<'a> WantedLabel<'a> {
+    pub(super) fn new(message: LaneMessage<'a>) -> Self {
+        let (label, column_width) = (message.label, message.column.label_area().width);
+        let complete_width = label.min_complete_width();
+        // A lesson's text may be about the pvalues in a p1b.
+        let min_width = if complete_width <= column_width && !label.picture.is_free_play {
+            complete_width
+        } else {
+            // The blank after the arrowhead can go too.
+            let essential_width = label.essential_width().min(column_width).saturating_sub(1);
+            complete_width
+                .min(column_width.saturating_sub(WIDTH_OF_EDGE_WIRES))
+                .max(essential_width)
         };
-        if let Some(row) = std::mem::take(&mut self.longer_rows).into_iter().find(fits) {
-            self.area.width = row.width();
-            self.row = row;
-        }
+        Self { message, min_width }
     }
 }
 
 impl<'a> Stack<'a> {
-    /// Lays out the `waiting` messages of one column, in the rows that don't touch `reserved`.
+    /// Places the `labels`, each on its route, and a dot for the rest of the column's `messages`.
+    /// Returns `None` if they don't all fit.
     pub(super) fn new(
-        mut waiting: Vec<LabelInColumn<'a>>,
-        reserved: Rect,
-        has_rows_to_spare: bool,
-    ) -> Self {
-        let Some(column) = waiting.first().map(|entry| entry.column) else {
-            return Self::default();
+        messages: &[LaneMessage<'a>],
+        labels: &[(WantedLabel<'a>, Option<Route>)],
+        obstacles: &Obstacles<'_>,
+        is_lane_quiet: bool,
+    ) -> Option<Self> {
+        let has_label = |message| labels.iter().any(|(label, _)| label.message == message);
+        let unlabeled = messages.iter().filter(|message| !has_label(**message));
+        let dots = Dots::new(unlabeled.map(|message| message.label).collect());
+        if dots.is_empty() {
+            let spots = one_per_row(labels, obstacles).or_else(|| side_by_side(labels, obstacles));
+            return Some(Self { labels: spots?, dots: Vec::new() });
+        }
+        let spots = one_per_row(labels, obstacles)?;
+        let Some(area) = room_in_own_row(messages, &dots, &spots, obstacles) else {
+            return Self::with_dots_beside_label(spots, dots);
         };
-        let rows = column.rows_in_filling_order();
-        let assigned_row = |entry: &LabelInColumn<'_>| {
-            let message = entry.label.message;
-            // In a crowded lane, most messages are dots. Ignore the assigned rows there, to leave
-            // the dots room.
-            let row = message.assigned_row.filter(|_| has_rows_to_spare || !message.is_in_crowd)?;
-            rows.get(usize::from(row))
-        };
-        let mut free_rows = rows.clone();
-        free_rows.retain(|row| !row.outer(Margin::new(1, 0)).intersects(reserved));
-        if let [row] = free_rows[..]
-            && let Some(spots) = pair_in_one_row(&waiting, row)
+        if is_lane_quiet
+            && let Some(dots) = one_dot_per_half(&dots, area, messages[0].column.area, obstacles)
         {
-            return Self { spots, ..Self::default() };
+            return Some(Self { labels: spots, dots });
         }
-
-        waiting.sort_by_key(|entry| {
-            let MessageView { prominence, digit, .. } = *entry.label.message;
-            (prominence, assigned_row(entry).is_none(), digit.is_none())
-        });
-        let may_get_label = |entry: &LabelInColumn<'_>| {
-            has_rows_to_spare || entry.label.message.prominence < Prominence::PreferablyDot
-        };
-        let mut label_count = waiting.partition_point(may_get_label).min(free_rows.len());
-        let is_narrow = column.label_area().width < MIN_WIDTH_FOR_DOTS_BESIDE_LABEL;
-        let dots_need_a_row = is_narrow
-            && label_count == free_rows.len()
-            && (2..waiting.len()).contains(&label_count);
-        if dots_need_a_row {
-            label_count -= 1;
-        }
-        let dots = Dots::new(waiting.drain(label_count..).map(|entry| entry.label).collect());
-
-        // Labels whose assigned row is free are placed first, and then the others by age.
-        waiting.sort_by_key(|entry| {
-            let has_row = assigned_row(entry).is_some_and(|row| free_rows.contains(row));
-            (!has_row, entry.age_rank)
-        });
-        let mut stack = Self::default();
-        for entry in waiting {
-            let index = free_rows.iter().position(|row| Some(row) == assigned_row(&entry));
-            // The dots go next to the box. Put a "lost" label far from them, so that they don't
-            // seem lost too.
-            let avoids_dots = entry.label.message.is_just_lost() && !dots.is_empty();
-            let fallback = if avoids_dots { free_rows.len() - 1 } else { 0 };
-            stack.spots.push(entry.at(free_rows.remove(index.unwrap_or(fallback))));
-        }
-        if !dots.is_empty() {
-            let mut dot_rows = column.rows();
-            // Above two labels, folded messages would block the only row in which wires can turn.
-            if !is_narrow && label_count > 1 && stack.spots[0].label.message.is_in_crowd {
-                dot_rows.pop();
-            }
-            stack.add_dots(dots, dot_rows.into_iter().find(|row| free_rows.contains(row)));
-        }
-        stack.center_labels(middle(column.area));
-        stack
+        Some(Self { labels: spots, dots: vec![DotSpot { dots, area }] })
     }
 
-    /// Centers the labels on `center` as a block, so that their digits line up. Tags don't count, or
-    /// a label would shift when it becomes the next one.
-    fn center_labels(&mut self, center: u16) {
-        let centered_x = |spot: &LabelSpot<'_>| {
-            let width = spot.label.width_without_tag(spot.area.width);
-            center.saturating_sub(width / 2).min(spot.area.right() - width)
-        };
-        let block_x = self.spots.iter().map(centered_x).min().unwrap_or_default();
-        for spot in &mut self.spots {
-            let indent = block_x.saturating_sub(spot.area.x);
-            spot.area.x += indent;
-            spot.area.width -= indent;
-        }
-    }
-
-    /// Puts `dots` in `free_row`, or else beside the label that can spare the most room.
-    fn add_dots(&mut self, dots: Dots<'a>, free_row: Option<Rect>) {
-        if let Some(row) = free_row {
-            self.dots = Some(DotSpot::in_own_row(&dots, self.longest_format_in(row), row));
-            return;
-        }
-        let claim_to_room = |spot: &&LabelSpot<'_>| {
-            (spot.label.is_highlighted(), spot.label.message.is_next, spot.label.compact_width())
-        };
-        let Some(index) = self.spots.iter().position_min_by_key(claim_to_room) else {
-            self.dots_without_row = dots;
-            return;
-        };
-        let longest_format = self.longest_format_in(self.spots[index].area);
-        self.dots = Some(self.spots[index].share_row_with(&dots, longest_format));
-    }
-
-    /// Returns the longest format for dots in `row`. Near a lost message, they omit the word
-    /// "held", because "lost held" would read as one phrase.
-    fn longest_format_in(&self, row: Rect) -> DotFormat {
-        let mut nearby = self.spots.iter().filter(|spot| spot.area.y.abs_diff(row.y) <= 1);
-        if nearby.any(|spot| spot.label.message.is_just_lost()) {
-            DotFormat::WithoutWords
-        } else {
-            DotFormat::WithWords
-        }
+    /// Puts `dots` at the end of the label that can best spare the room.
+    fn with_dots_beside_label(mut labels: Vec<LabelSpot<'a>>, dots: Dots<'a>) -> Option<Self> {
+        let has_no_alternative = matches!(labels[..], [LabelSpot { route: None, .. }]);
+        let hosts = labels.iter_mut().filter(|spot| spot.width_past_wire() > MIN_DOTS_WIDTH);
+        let host = hosts.min_by_key(|LabelSpot { message, .. }| {
+            (message.label.is_highlighted(), message.view().is_next, message.label.compact_width())
+        })?;
+        let (label, row) = (host.message.label, host.area);
+        let spare_width = row.width.saturating_sub(label.compact_width() + DOT_GAP);
+        let spare_width = spare_width.min(host.width_past_wire() - DOT_GAP);
+        let width = dots.format_to_fit(DotFormat::WithWords, spare_width).width().min(row.width);
+        // A blank keeps the dots from seeming to belong to the next column's label.
+        let has_margin = width < spare_width && !dots.is_any_held_at_wall(Direction::Right);
+        let area = Rect { x: row.right() - width - u16::from(has_margin), width, ..row };
+        host.area.width = (area.x - row.x).saturating_sub(DOT_GAP);
+        let does_label_fit = has_no_alternative || label.fits(host.area.width);
+        does_label_fit.then_some(Self { labels, dots: vec![DotSpot { dots, area }] })
     }
 }
 
-/// Returns the two `waiting` messages side by side, if there are no others and both fit in `row`.
-fn pair_in_one_row<'a>(waiting: &[LabelInColumn<'a>], row: Rect) -> Option<Vec<LabelSpot<'a>>> {
-    let pair: [LabelInColumn<'a>; 2] = waiting.try_into().ok()?;
-    let widths = pair.map(|entry| entry.label.essential_width());
-    let areas: [Rect; 2] = Layout::horizontal(widths.map(Fill)).spacing(1).areas(row);
-    let spots = pair.into_iter().zip(areas).map(|(entry, area)| entry.at(area)).collect_vec();
-    let is_spelled_out = |spot: &LabelSpot<'_>| {
-        spot.label.essential_width() <= spot.area.width
-            && spot.label.message.prominence != Prominence::PreferablyDot
+impl LabelSpot<'_> {
+    /// Returns the number of cells at the end of the spot that its own wire doesn't use.
+    fn width_past_wire(&self) -> u16 {
+        let segments = self.route.iter().flat_map(Route::segments);
+        let in_row =
+            segments.filter(|segment| (segment.y..segment.bottom()).contains(&self.area.y));
+        self.area.right().saturating_sub(in_row.map(Rect::right).fold(self.area.x, u16::max))
+    }
+}
+
+/// Gives each label a row: first those whose assigned row is free, and then the others by age.
+fn one_per_row<'a>(
+    labels: &[(WantedLabel<'a>, Option<Route>)],
+    obstacles: &Obstacles<'_>,
+) -> Option<Vec<LabelSpot<'a>>> {
+    let choices = labels.iter().map(|&(label, route)| {
+        let rows = label.message.column.rows_in_filling_order();
+        // On a bus that other labels share, a label would seem to be the source of their messages.
+        let shared_bus = route.filter(|route| {
+            let branches = obstacles.routes.iter().filter(|other| other.port == route.port);
+            let labels_on_branch = labels.iter().filter(|(_, other)| *other == Some(*route));
+            branches.count() > 1 || labels_on_branch.count() > 1
+        });
+        let is_off_bus = |room: &Rect| shared_bus.is_none_or(|route| route.bus_y != room.y);
+        let rooms = rows
+            .iter()
+            .map(|row| obstacles.room_for(label, route, *row).filter(is_off_bus))
+            .collect_vec();
+        let assigned =
+            label.message.view().assigned_row.and_then(|row| *rooms.get(usize::from(row))?);
+        (label.message, route, assigned, rooms)
+    });
+    let choices =
+        choices.sorted_by_key(|(message, _, assigned, _)| (assigned.is_none(), message.age_rank));
+    let mut spots: Vec<LabelSpot<'a>> = Vec::new();
+    for (message, route, assigned, rooms) in choices {
+        let is_free = |room: &Rect| spots.iter().all(|spot| spot.area.y != room.y);
+        let area = chain([assigned], rooms).flatten().find(is_free)?;
+        spots.push(LabelSpot { message, area, route });
+    }
+    Some(spots)
+}
+
+/// Puts two short labels without wires in one row, the older one first.
+fn side_by_side<'a>(
+    labels: &[(WantedLabel<'a>, Option<Route>)],
+    obstacles: &Obstacles<'_>,
+) -> Option<Vec<LabelSpot<'a>>> {
+    let &[(first, None), (second, None)] = labels else {
+        return None;
     };
-    spots.iter().all(is_spelled_out).then_some(spots)
+    let row = one_per_row(&labels[..1], obstacles)?.pop()?.area;
+    let mut pair = [first.message, second.message];
+    pair.sort_by_key(|message| message.age_rank);
+    let widths = pair.map(|message| message.label.essential_width());
+    let areas: [Rect; 2] = Layout::horizontal(widths.map(Fill)).spacing(1).areas(row);
+    let spot = |index: usize| {
+        let (message, area) = (pair[index], areas[index]);
+        (widths[index] <= area.width).then_some(LabelSpot { message, area, route: None })
+    };
+    Some(vec![spot(0)?, spot(1)?])
+}
+
+/// Returns the room for `dots` in the free row nearest the box: on the left or, if a wall on the right
+/// holds them, next to that. Beyond a bus, they would seem to wait at the hub.
+fn room_in_own_row(
+    messages: &[LaneMessage<'_>],
+    dots: &Dots<'_>,
+    labels: &[LabelSpot<'_>],
+    obstacles: &Obstacles<'_>,
+) -> Option<Rect> {
+    let at_right_wall = messages.iter().find(|message| message.label.direction == Direction::Right);
+    let column = at_right_wall.unwrap_or(&messages[0]).column;
+    let buses = obstacles.routes.iter().map(|route| route.segments()[1]);
+    let rows = column.rows().into_iter();
+    let rows = rows.take_while(|row| !buses.clone().any(|bus| bus.intersects(*row)));
+    let mut rooms = Vec::new();
+    for row in rows.filter(|row| labels.iter().all(|spot| spot.area.y != row.y)) {
+        let mut parts = obstacles.parts_for_dots(row);
+        if at_right_wall.is_some() {
+            parts.reverse();
+        }
+        rooms.extend(parts);
+    }
+    let wanted_width = dots.width_without_words();
+    let first_with = |width| rooms.iter().copied().find(|room: &Rect| room.width >= width);
+    first_with(wanted_width).or_else(|| first_with(MIN_DOTS_WIDTH))
+}
+
+/// If there are two `dots`, gives each a half of the `column` in the row of `room`, so that both can
+/// say what they are.
+fn one_dot_per_half<'a>(
+    dots: &Dots<'a>,
+    room: Rect,
+    column: Rect,
+    obstacles: &Obstacles<'_>,
+) -> Option<Vec<DotSpot<'a>>> {
+    let row = Rect { width: column.right().saturating_sub(room.x), ..room };
+    let center = widen(Rect { x: middle(column), width: 1, ..row });
+    let halves =
+        obstacles.parts_for_dots(row).into_iter().flat_map(|part| free_parts(part, [center]));
+    let spots = dots.split_pair()?.into_iter().zip(halves.collect_array::<2>()?);
+    spots.map(|(dots, area)| dots.named(area.width).map(|_| DotSpot { dots, area })).collect()
+}
+
+impl Obstacles<'_> {
+    /// Returns the part of `row` in which `label` covers no other wire, and can touch its own `route`.
+    fn room_for(&self, label: WantedLabel<'_>, route: Option<Route>, row: Rect) -> Option<Rect> {
+        let mut obstacles = self.areas_except(route).collect_vec();
+        // Right beside a label, another message's bus or arrowhead would seem to be that label's.
+        for other in self.routes.iter().filter(|other| Some(**other) != route) {
+            let [_, bus, _] = other.segments();
+            let is_trail = self.delivered.is_some_and(|label| label.contains(other.port));
+            let ends = [other.port, other.foot].map(|end| area_between(end, end));
+            obstacles.extend(chain([bus], ends.into_iter().filter(|_| !is_trail)).map(widen));
+        }
+        obstacles.extend(self.delivered.map(widen));
+        let is_wide_enough = |part: &Rect| part.width >= label.min_width;
+        let Some(route) = route else {
+            return free_parts(row, obstacles).into_iter().find(is_wide_enough);
+        };
+
+        let [stem, _, branch] = route.segments();
+        let junction = Position::new(route.foot.x, row.y);
+        if !branch.contains(junction) || row.y == route.port.y {
+            return None;
+        }
+        obstacles.push(widen(stem));
+        if label.message.column.edges().contains(&route.foot.x) {
+            obstacles.push(branch);
+        }
+        let mut parts = free_parts(row, obstacles).into_iter().filter(is_wide_enough);
+        parts.find(|part| widen(*part).contains(junction))
+    }
+
+    /// Returns the parts of `row` that keep a blank from whatever else is in it.
+    fn parts_for_dots(&self, row: Rect) -> Vec<Rect> {
+        free_parts(row, self.areas_except(None).filter(|area| area.intersects(row)).map(widen))
+    }
+
+    fn areas_except(&self, own: Option<Route>) -> impl Iterator<Item = Rect> {
+        let others = self.routes.iter().filter(move |route| Some(**route) != own);
+        chain(others.flat_map(Route::segments), self.delivered)
+    }
 }

@@ -410,7 +410,7 @@ impl<'a> CellMessages<'a> {
             .collect();
 
         let most_important = labels.iter().position_min_by_key(|label| label.message.prominence)?;
-        let is_dot = labels[most_important].message.prominence == Prominence::PreferablyDot;
+        let is_dot = labels[most_important].message.prominence == Prominence::Folded;
         let label = if is_dot { None } else { Some(labels.remove(most_important)) };
         let dots = Dots::new(labels);
         Some(Self { label, dots })

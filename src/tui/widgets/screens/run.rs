@@ -223,7 +223,7 @@ impl RunScreen<'_> {
             }
             None => self.draw_cluster_and_bottom_panel(content_area, buf, state),
         }
-        narration.draw(&self.corner_hint(content_area), narration_area, buf);
+        narration.draw(&self.corner_hint(), narration_area, buf);
         narration_area
     }
 
@@ -261,18 +261,9 @@ impl RunScreen<'_> {
     /// Returns the key hint at the end of the narration. If any message of a crowd has been
     /// collapsed to a dot, `●`, it offers to expand the dots. Otherwise it offers to open the
     /// hidden panel. A lesson doesn't need that hint, because its key bar has it.
-    fn corner_hint(&self, content_area: Rect) -> String {
-        let cluster_rows = match self.panel {
-            PanelPlace::Hidden | PanelPlace::Side(_) => Some(content_area.height),
-            PanelPlace::Bottom => Some(content_area.height.saturating_sub(PREFERRED_PANEL_ROWS)),
-            PanelPlace::Maximized => None,
-        };
-        let has_dots = cluster_rows.is_some_and(|height| {
-            cluster::collapses_crowded_labels_to_dots(
-                &self.scene.picture,
-                Rect { height, ..content_area },
-            )
-        });
+    fn corner_hint(&self) -> String {
+        let has_dots = self.scene.picture.has_crowd_drawn_as_dots()
+            && !matches!(self.panel, PanelPlace::Maximized);
         let hint = match (self.app.overlay(), self.scene.text_placement, self.panel) {
             (None, ..) if has_dots => KeyHint::labeled(Move::Down, "unfold ●"),
             (None, None, PanelPlace::Hidden) => KeyHint::new(AppCommand::NextPanel),

@@ -1,0 +1,138 @@
+//! Decides *where* the given labels and wires of a lane go, or finds that they don't fit.
+//!
+//! Wires come first: `feet` places their ends at the columns' boxes, and `channel` leads them on to
+//! their hubs. `stack` then puts the labels and the dots in the room that is left.
+
+use indexmap::IndexMap;
+use itertools::{Itertools, chain};
+use ratatui::layout::Rect;
+
+use super::channel::{self, Route, area_between, faces, widen};
+use super::delivered::DeliveredLabel;
+use super::feet::Feet;
+use super::lane::{Course, Lane, LaneMessage, TreeId};
+use super::stack::{DotSpot, LabelSpot, Obstacles, Stack, WantedLabel};
+use crate::tui::scene::picture::Stroke;
+
+/// What is to be drawn in a lane, besides a dot for each other message in flight.
+#[derive(Clone, Default)]
+pub(super) struct Contents<'a> {
+    labels: Vec<WantedLabel<'a>>,
+    /// `None` if the delivered message is left out.
+    delivered_width: Option<u16>,
+    /// The trees that are drawn, each with the weakest stroke whose messages get a wire.
+    trees: IndexMap<TreeId, Stroke>,
+}
+
+/// The [`Contents`] of a lane, with their places.
+pub(super) struct Arrangement<'a> {
+    pub(super) labels: Vec<LabelSpot<'a>>,
+    pub(super) delivered: Option<LabelSpot<'a>>,
+    pub(super) dots: Vec<DotSpot<'a>>,
+}
+
+impl<'a> Contents<'a> {
+    pub(super) fn add_label(&mut self, label: WantedLabel<'a>) {
+        if !self.labels.iter().any(|known| known.message == label.message) {
+            self.labels.push(label);
+        }
+    }
+
+    pub(super) fn widen_delivered_label(&mut self, width: u16) {
+        self.delivered_width = self.delivered_width.max(Some(width));
+    }
+
+    pub(super) fn add_wires(&mut self, tree: TreeId, stroke: Stroke) {
+        let weakest = self.trees.entry(tree).or_insert(stroke);
+        *weakest = stroke.max(*weakest);
+    }
+
+    fn labels_in(&self, column: Rect) -> impl Iterator<Item = &WantedLabel<'a>> {
+        self.labels.iter().filter(move |label| label.message.column.area == column)
+    }
+
+    /// Returns the index of the tree of `message`, if it has a wire.
+    fn tree_of(&self, message: &LaneMessage<'_>) -> Option<usize> {
+        let (index, _, weakest) = self.trees.get_full(&message.tree()?)?;
+        (message.stroke()? <= *weakest).then_some(index)
+    }
+
+    fn route_of(&self, message: &LaneMessage<'_>, routes: &[Route]) -> Option<Route> {
+        let tree = self.tree_of(message)?;
+        let is_own = |route: &Route| route.tree == tree && faces(message.column.area, route.foot.x);
+        routes.iter().copied().find(is_own)
+    }
+
+    /// Returns the number of rows next to the hubs that no label would take by itself.
+    fn spare_rows(&self, lane: &Lane<'_>) -> u16 {
+        // The label of a delivered request may reach into any column.
+        let delivered =
+            lane.delivered.iter().filter(|message| message.course() == Course::FromHub).count();
+        let wanted_row = |label: &WantedLabel<'_>| {
+            let column = label.message.column;
+            let assigned = label.message.view().assigned_row.unwrap_or(0);
+            let count =
+                (self.labels_in(column.area).count() + delivered).max(usize::from(assigned) + 1);
+            column.rows_left_at_far_side(count)
+        };
+        self.labels.iter().map(wanted_row).min().unwrap_or(lane.area.height.saturating_sub(2))
+    }
+}
+
+impl<'a> Arrangement<'a> {
+    /// Places all of `contents` in `lane`, or returns `None` if anything doesn't fit.
+    pub(super) fn new(lane: &Lane<'a>, contents: &Contents<'a>) -> Option<Self> {
+        let delivered = contents.delivered_width.and_then(|width| DeliveredLabel::new(lane, width));
+        let waiting = contents.labels.iter().map(|label| label.message);
+        let messages = chain(waiting, delivered.map(|label| label.message));
+        let messages = messages.map(|message| (message, contents.tree_of(&message))).collect();
+        let trees = Feet { messages, delivered }.trees(contents.trees.keys())?;
+        let channel = channel::route(lane.area, &trees, contents.spare_rows(lane))?;
+        let route_of = |message: &LaneMessage<'_>| contents.route_of(message, &channel.routes);
+
+        let delivered = delivered.and_then(|label| {
+            let (message, area) = (label.message, label.area_in_column.or(channel.label)?);
+            Some(LabelSpot { message, area, route: route_of(&message) })
+        });
+        let obstacles =
+            Obstacles { routes: &channel.routes, delivered: delivered.map(|spot| spot.area) };
+        let mut arrangement = Self { labels: Vec::new(), delivered, dots: Vec::new() };
+        for messages in &lane.stacks {
+            let labels = contents.labels_in(messages[0].column.area);
+            let labels = labels.map(|label| (*label, route_of(&label.message))).collect_vec();
+            let stack = Stack::new(messages, &labels, &obstacles, lane.is_quiet)?;
+            arrangement.labels.extend(stack.labels);
+            arrangement.dots.extend(stack.dots);
+        }
+        let is_clear = !arrangement.spots().any(|spot| is_arrowhead_touched(spot, &channel.routes));
+        is_clear.then_some(arrangement)
+    }
+
+    /// Returns the spots of all labels, including the delivered one.
+    pub(super) fn spots(&self) -> impl Iterator<Item = &LabelSpot<'a>> {
+        chain(&self.labels, &self.delivered)
+    }
+
+    /// Returns `true` if each waiting label is in the row in which `earlier` has it.
+    pub(super) fn keeps_rows_of(&self, earlier: &Self) -> bool {
+        earlier.labels.iter().all(|old| {
+            let is_kept =
+                |new: &LabelSpot<'_>| new.message == old.message && new.area.y == old.area.y;
+            self.labels.iter().any(is_kept)
+        })
+    }
+}
+
+/// Returns `true` if a wire of another fan touches the arrowhead or the delivered label of `spot`.
+fn is_arrowhead_touched(spot: &LabelSpot<'_>, routes: &[Route]) -> bool {
+    let (area, own_port) = match spot.route {
+        _ if spot.message.view().is_just_delivered() => (spot.area, None),
+        Some(Route { port, .. }) if spot.message.course() == Course::ToHub => {
+            (area_between(port, port), Some(port))
+        }
+        Some(_) | None => return false,
+    };
+    let others =
+        routes.iter().filter(|route| Some(**route) != spot.route && Some(route.port) != own_port);
+    others.flat_map(Route::segments).any(|segment| widen(segment).intersects(area))
+}

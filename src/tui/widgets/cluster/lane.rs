@@ -1,0 +1,155 @@
+//! Sorts the messages of a picture into *lanes*, the gaps between the rows of boxes.
+//!
+//! A message waits in the column of the box at one of its ends. The box at its other end is its
+//! *hub*, if that is right across the lane. Wires with the same hub and direction form a *tree*.
+
+use itertools::Itertools;
+use ratatui::layout::Rect;
+use rustc_hash::FxHashMap;
+
+use super::labels::MessageLabel;
+use super::lane_column::LaneColumn;
+use super::layout::ClusterLayout;
+use crate::engine::protocol::ProcessId;
+use crate::tui::scene::picture::{ClusterPicture, MessageView, Prominence, Rejection, Stroke};
+
+/// A takeover leaves up to four messages at three acceptors, and a duel has up to six.
+const MAX_FOLDED_IN_QUIET_LANE: usize = 4;
+
+/// The messages of one lane. The wall of a partition divides a lane in two.
+pub(super) struct Lane<'a> {
+    pub(super) picture: &'a ClusterPicture<'a>,
+    pub(super) area: Rect,
+    /// The message that the last step delivered.
+    pub(super) delivered: Option<LaneMessage<'a>>,
+    /// The other messages, column by column. Within a column, the most prominent comes first.
+    pub(super) stacks: Vec<Vec<LaneMessage<'a>>>,
+    /// Whether so few messages are folded that words beside each dot leave the picture calm.
+    pub(super) is_quiet: bool,
+}
+
+/// A message that has a column, but no row yet.
+#[derive(Clone, Copy)]
+pub(super) struct LaneMessage<'a> {
+    pub(super) label: MessageLabel<'a>,
+    pub(super) column: LaneColumn,
+    pub(super) hub: Option<Rect>,
+    /// Its rank by age, from 0 for the oldest. No two messages have the same.
+    pub(super) age_rank: usize,
+}
+
+/// What the wires of one tree have in common.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct TreeId {
+    pub(super) hub: Rect,
+    pub(super) course: Course,
+    rejection: Option<Rejection>,
+}
+
+/// Which way a message goes, as seen from its hub.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[expect(clippy::enum_variant_names, reason = "`To` and `From` would suggest an envelope's ends")]
+pub(super) enum Course {
+    /// It has been delivered to the hub. Its label is there, so no other can share its wire.
+    AtHub,
+    /// It is on its way to the hub, like a p1b.
+    ToHub,
+    /// It comes from the hub, like a p1a.
+    FromHub,
+}
+
+impl<'a> Lane<'a> {
+    /// Returns the lanes that have messages.
+    pub(super) fn all(layout: &ClusterLayout<'a>) -> Vec<Self> {
+        let messages = LaneMessage::all(layout).sorted_by_key(|message| {
+            (message.column.lane.as_position(), message.column.area.x, message.sort_key())
+        });
+        let lanes = messages.as_slice().chunk_by(|one, other| one.column.lane == other.column.lane);
+        lanes.map(Self::new).collect()
+    }
+
+    fn new(messages: &[LaneMessage<'a>]) -> Self {
+        let (mut delivered, waiting): (Vec<_>, Vec<LaneMessage<'_>>) =
+            messages.iter().partition(|message| message.label.message.is_just_delivered());
+        let stacks = waiting.chunk_by(|one, other| one.column.area == other.column.area);
+        let folded =
+            waiting.iter().filter(|message| message.view().prominence == Prominence::Folded);
+        Self {
+            is_quiet: folded.count() <= MAX_FOLDED_IN_QUIET_LANE,
+            picture: messages[0].label.picture,
+            area: messages[0].column.lane,
+            delivered: delivered.pop(),
+            stacks: stacks.map(<[_]>::to_vec).collect(),
+        }
+    }
+
+    /// Returns `true` if any message waits in `column`.
+    pub(super) fn has_stack_in(&self, column: LaneColumn) -> bool {
+        self.stacks.iter().any(|stack| stack[0].column.area == column.area)
+    }
+}
+
+impl<'a> LaneMessage<'a> {
+    /// Returns all messages with a label of their own, unless neither of their ends has a box.
+    pub(super) fn all(layout: &ClusterLayout<'a>) -> impl Iterator<Item = Self> {
+        // Hundreds of messages may wait on one link, so its column is cached.
+        let mut places = FxHashMap::default();
+        let messages = layout.picture.messages.iter().filter(|message| message.has_own_label());
+        messages.enumerate().filter_map(move |(age_rank, message)| {
+            let place = places.entry((message.envelope.from, message.envelope.to, message.state));
+            let (column, hub) = (*place.or_insert_with(|| {
+                let column = LaneColumn::of(layout, message)?;
+                Some((column, column.hub(layout, message.envelope)))
+            }))?;
+            let label = MessageLabel {
+                message,
+                anchor: column.process,
+                direction: column.direction_of(message.envelope),
+                picture: layout.picture,
+                relies_on_wire: false,
+            };
+            Some(Self { label, column, hub, age_rank })
+        })
+    }
+
+    pub(super) const fn view(&self) -> &'a MessageView<'a> {
+        self.label.message
+    }
+
+    pub(super) fn course(&self) -> Course {
+        match (self.label.is_at_sender(), self.view().is_just_delivered()) {
+            (true, true) => Course::AtHub,
+            (true, false) => Course::ToHub,
+            (false, _) => Course::FromHub,
+        }
+    }
+
+    pub(super) fn stroke(&self) -> Option<Stroke> {
+        self.label.picture.stroke(self.view())
+    }
+
+    /// Returns the tree of its wire, or `None` if it has no hub or the picture gives it no wire.
+    pub(super) fn tree(&self) -> Option<TreeId> {
+        self.stroke()?;
+        Some(TreeId { hub: self.hub?, course: self.course(), rejection: self.view().rejection })
+    }
+
+    /// Returns `true` if a leader has just sent it to an acceptor, and it may have a wire.
+    pub(super) fn is_in_new_broadcast(&self) -> bool {
+        let is_to_acceptor = matches!(self.view().envelope.to, ProcessId::Acceptor(_));
+        self.view().is_just_sent && is_to_acceptor && self.tree().is_some()
+    }
+
+    /// Sorts the most prominent message first, and among equals one that has a row and a digit.
+    fn sort_key(&self) -> impl Ord + use<> {
+        let MessageView { prominence, assigned_row, digit, .. } = *self.view();
+        let has_row = assigned_row.is_some_and(|row| u16::from(row) < self.column.lane.height);
+        (prominence, !has_row, digit.is_none())
+    }
+}
+
+impl PartialEq for LaneMessage<'_> {
+    fn eq(&self, other: &Self) -> bool {
+        self.age_rank == other.age_rank
+    }
+}
