@@ -187,7 +187,8 @@ fn prominence(
 /// [in focus](phase_in_focus), or both a request and a reply, or any at all if the run
 /// `has_too_many_messages`.
 ///
-/// The messages just sent and the next one are *narrated*, and don't fold. An acceptor without those
+/// The messages just sent are *narrated*, and don't fold. So is the next one, unless
+/// [a broadcast upstages it](has_milestone_caused_broadcast). An acceptor without a narrated message
 /// keeps one label in focus or, without a focus, its only label.
 fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many_messages: bool) {
     let narrates_next = !has_milestone_caused_broadcast(messages, story);

@@ -197,9 +197,9 @@ fn word_delivered_never_overwrites_its_label_on_a_phone() {
         let cluster = phone::render_cluster_if_visible(&tui.app, (width, 18));
         let text = cluster.map(|(buf, _)| buffer_to_string(&buf)).unwrap_or_default();
         for line in text.lines() {
+            // The word may also stand on the trail, or beside it.
             if let Some((label, _)) = line.split_once(" delivered")
-// The word may also stand on the trail, or beside it.
-&& !label.trim_end().ends_with(['╏', '╍'])
+                && !label.trim_end().ends_with(['╏', '╍'])
             {
                 assert!(label.contains(['▲', '▼', '◀']), "{text}");
                 assert!(label.ends_with(char::is_alphanumeric) || label.ends_with(')'), "{text}");
@@ -250,4 +250,11 @@ fn folded_rejection_does_not_read_as_a_vote_for_the_winner() {
 #[test]
 fn preemption_spells_out_the_ballot_that_was_rejected() {
     sandbox().press("> p L 0 end").shows("L0→A2 p2a").does_not_show("L1→A2 p1a");
+}
+
+#[test]
+fn next_message_says_so_even_if_a_new_broadcast_has_folded_it() {
+    let mut tui = sandbox();
+    tui.resize(100, 30).press("D").repeat("space", 22).shows("5● next");
+    tui.repeat("space", 6).shows("4● p1a next");
 }

@@ -485,3 +485,21 @@ fn exports_and_handouts_keep_the_wires_of_the_screen() {
     for_each_sampled_lesson_frame(check);
     assert!(losses.is_empty(), "{} losses:\n{}", losses.len(), losses.join("\n"));
 }
+
+#[test]
+fn selected_message_gets_its_wire_before_a_new_broadcast_does() {
+    let mut tui = sandbox();
+    let wired = assert_wires_are_true(tui.press("e L 0 e L 1 down down"));
+    assert!(wired.contains(tui.next_message().unwrap()), "{}", tui.text());
+}
+
+#[test]
+fn wire_never_cuts_off_a_label_in_a_narrow_column() {
+    let mut tui = Tui::sandbox(cluster(5, 3, 2));
+    tui.press("v end space space space f u enter").shows("×2");
+}
+
+#[test]
+fn waiting_labels_make_way_for_a_message_that_the_user_has_delivered() {
+    sandbox().resize(80, 23).press("v space").apply("crash L0").press("> 2").shows("delivered");
+}

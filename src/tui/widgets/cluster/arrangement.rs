@@ -2,6 +2,14 @@
 //!
 //! Wires come first: `feet` places their ends at the columns' boxes, and `channel` leads them on to
 //! their hubs. `stack` then puts the labels and the dots in the room that is left.
+//!
+//! The contents don't fit if:
+//!
+//! - `feet`: a column would have three trees, or a wire would pass a label in a lane of two rows.
+//! - `channel`: a hub is too narrow for its ports, the lane is too low for its buses, or two fans
+//!   would touch other than in a few plain crossings.
+//! - `stack`: a label has no row in which it is readable and on its wire, or the dots have no room.
+//! - A wire would touch the delivered label, or the arrowhead of another fan.
 
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
@@ -82,7 +90,10 @@ impl<'a> Contents<'a> {
 impl<'a> Arrangement<'a> {
     /// Places all of `contents` in `lane`, or returns `None` if anything doesn't fit.
     pub(super) fn new(lane: &Lane<'a>, contents: &Contents<'a>) -> Option<Self> {
-        let delivered = contents.delivered_width.and_then(|width| DeliveredLabel::new(lane, width));
+        let delivered = match contents.delivered_width {
+            Some(width) => Some(DeliveredLabel::new(lane, width)?),
+            None => None,
+        };
         let waiting = contents.labels.iter().map(|label| label.message);
         let messages = chain(waiting, delivered.map(|label| label.message));
         let messages = messages.map(|message| (message, contents.tree_of(&message))).collect();

@@ -11,10 +11,11 @@
 //! ```
 //!
 //! A *tree* connects one box, its *hub*, to some *feet* on the other side of the lane. The caller
-//! has placed those. The rest takes three stages, and none goes back on an earlier one:
+//! has placed those. The rest takes three stages:
 //!
 //! 1. [`fans`] sorts the branches of each hub by their feet. Neighbors of one tree form a *fan*.
 //! 2. [`ports`] gives each fan a port. Ports keep the order of their feet, so fans don't cross.
+//!    A label at a port may then [push a foot aside](FanAtPort::with_feet_clear_of).
 //! 3. [`buses`] gives each fan a row in which to run sideways.
 
 use itertools::{Itertools, chain};
@@ -39,7 +40,7 @@ pub(super) struct Tree {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Foot {
     pub(super) x: u16,
-    /// The cells along which it may slide if it is below the label.
+    /// The cells along which it may slide to make way for the label.
     pub(super) leeway: Rect,
 }
 
@@ -203,8 +204,7 @@ fn bus_depths(fans: &[FanAtPort], margin: u16) -> Vec<(&FanAtPort, u16)> {
     while let Some(index) = outermost(&remaining) {
         let fan = remaining.remove(index);
         let overlaps = |area: Rect| widen(fan.span()).intersects(area);
-        let first_depth =
-            if fan.ends_in_label() { 0 } else { margin.max(label.is_some_and(overlaps).into()) };
+        let first_depth = margin.max((!fan.ends_in_label() && label.is_some_and(overlaps)).into());
         let in_the_way =
             depths.iter().filter(|(other, _)| !other.is_straight() && overlaps(other.span()));
         let depth = in_the_way.map(|(_, depth)| depth + 1).fold(first_depth, u16::max);
@@ -300,21 +300,25 @@ impl Fan {
 }
 
 impl FanAtPort {
-    /// Slides an outer foot that is below the `label` to the port, or else just past the label. The label would hide the
-    /// bend of its own line, and any other bus would need a second spare row to get around it.
+    /// Slides the foot that is nearest the `label` to the port, or else just past the label.
+    ///
+    /// That makes the label's own line straight. Another fan does it only if it has fewer than two
+    /// `spare_rows`, and so can't lead its bus below the label.
     fn with_feet_clear_of(mut self, label: Option<Rect>, spare_rows: u16) -> Self {
-        let Some(label) = label.filter(|_| self.ends_in_label() || spare_rows < 2) else {
+        let Some(label) = label else {
             return self;
         };
-        let feet = &mut self.fan.feet;
+        let is_own_label = self.ends_in_label();
+        let is_blocked =
+            |foot: &Foot| spare_rows < 2 && widen(label).contains((foot.x, label.y).into());
         let (foot, past_label) = if label.x < self.port_x {
-            (feet.first_mut(), label.right() + 1)
+            (self.fan.feet.first_mut(), Some(label.right() + 1))
         } else {
-            (feet.last_mut(), self.port_x)
+            (self.fan.feet.last_mut(), None)
         };
-        if let Some(foot) = foot.filter(|foot| widen(label).contains((foot.x, label.y).into())) {
-            let mut places = [self.port_x, past_label].into_iter();
-            foot.x = places.find(|&x| faces(foot.leeway, x)).unwrap_or(foot.x);
+        if let Some(foot) = foot.filter(|foot| is_own_label || is_blocked(foot)) {
+            foot.x =
+                chain([self.port_x], past_label).find(|&x| faces(foot.leeway, x)).unwrap_or(foot.x);
         }
         self
     }

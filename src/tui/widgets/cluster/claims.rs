@@ -7,55 +7,41 @@
 use itertools::Itertools;
 
 use super::arrangement::{Arrangement, Contents};
-use super::delivered::{self, LabelWidths};
+use super::delivered::{self, Turn};
 use super::lane::{Course, Lane, LaneMessage, TreeId};
 use super::stack::WantedLabel;
 use crate::tui::scene::picture::{Prominence, Stroke};
 
 /// In a lower lane, a bus would take the only row that a second label could have.
 const MIN_ROWS_FOR_BROADCAST_FIRST: u16 = 3;
-/// Two broadcasts to three acceptors. With more labels, only those that the narration is about get wires.
+/// Two broadcasts to three acceptors. If a lane has more labels, and they have several hubs, only
+/// those that the narration is about get wires.
 const MAX_WIRES_OF_SEVERAL_HUBS: usize = 6;
 
-/// Grants as many claims as fit in `lane`. Returns `None` if it has no room even for dots.
+/// Grants as many claims as fit in `lane`. Returns `None` if it has no row even for dots.
 pub(super) fn arrange_by_importance<'a>(lane: &Lane<'a>) -> Option<Arrangement<'a>> {
     use WaitingLabels::{MayMove, Stay};
     let mut granted = Granted::nothing(lane)?;
     let labels = wanted_labels(lane);
-    let widths = lane.delivered.map(LabelWidths::of);
-    let important_widths =
-        widths.filter(|_| lane.delivered.as_ref().is_some_and(delivered::is_important));
     let (highlighted, other_labels): (Vec<_>, Vec<_>) =
         labels.iter().partition(|label| label.message.view().prominence <= Prominence::Highlighted);
+    let delivered_label =
+        |turn| delivered::widths_to_claim(lane, turn).into_iter().map(Claim::DeliveredLabel);
 
     granted.claim(MayMove, highlighted.into_iter().map(Claim::Label));
-    granted.claim(MayMove, important_widths.map(|widths| Claim::DeliveredLabel(widths.short)));
+    granted.claim(MayMove, delivered_label(Turn::BeforeBroadcast));
     granted.claim(MayMove, broadcast_ahead_of_other_labels(lane, &labels));
-    granted.claim(MayMove, important_widths.map(|widths| Claim::DeliveredLabel(widths.complete)));
+    granted.claim(MayMove, delivered_label(Turn::BeforeLabels));
     granted.claim(MayMove, other_labels.into_iter().map(Claim::Label));
-    granted.claim(Stay, widths.map(|widths| Claim::DeliveredLabel(widths.least)));
-    if !lane.picture.folds_crowds
-        && let Some(LabelWidths { short, complete, .. }) = widths
-    {
-        granted.claim(Stay, [short, complete].map(Claim::DeliveredLabel));
+    granted.claim(
+        if lane.picture.folds_crowds { Stay } else { MayMove },
+        delivered_label(Turn::BeforeWires),
+    );
+    for (rank, wires) in wire_claims(&granted.arrangement) {
+        let is_main_event = matches!(rank, WireRank::NewBroadcast | WireRank::ImportantTrail);
+        granted.claim(if is_main_event { MayMove } else { Stay }, wires);
     }
-    let labeled = granted.arrangement.spots().map(|spot| spot.message).collect_vec();
-    let is_thicket = labeled.len() > MAX_WIRES_OF_SEVERAL_HUBS
-        && !labeled.iter().map(|message| message.hub).all_equal();
-    for (rank, wires) in wire_claims(labeled) {
-        match rank {
-            WireRank::NewBroadcast | WireRank::ImportantTrail => granted.claim(MayMove, wires),
-            WireRank::WaitingRequest | WireRank::WaitingReply if is_thicket => {}
-            WireRank::PointedOut
-            | WireRank::JustSent
-            | WireRank::WaitingRequest
-            | WireRank::RoutineTrail
-            | WireRank::WaitingReply => granted.claim(Stay, wires),
-        }
-    }
-    if let Some(LabelWidths { short, complete, compact, .. }) = widths {
-        granted.claim(Stay, [short, complete, compact].map(Claim::DeliveredLabel));
-    }
+    granted.claim(Stay, delivered_label(Turn::Last));
     Some(granted.arrangement)
 }
 
@@ -132,24 +118,31 @@ fn broadcast_ahead_of_other_labels<'a>(
     Some(Claim::Broadcast(one_per_column.first()?.message.tree()?, one_per_column))
 }
 
-/// Returns the claims of each tree of the `labeled` messages, the most important tree first. If a
+/// Returns the claims of each tree that has a label in `arrangement`, the most important tree first. If a
 /// tree doesn't fit as a whole, its trail or its heavy wires still may, so they ask first.
-fn wire_claims(mut labeled: Vec<LaneMessage<'_>>) -> Vec<(WireRank, Vec<Claim<'_>>)> {
-    labeled.sort_by_key(WireRank::of);
+fn wire_claims<'a>(arrangement: &Arrangement<'a>) -> Vec<(WireRank, Vec<Claim<'a>>)> {
+    let labeled =
+        arrangement.spots().map(|spot| spot.message).sorted_by_key(WireRank::of).collect_vec();
+    let is_thicket = labeled.len() > MAX_WIRES_OF_SEVERAL_HUBS
+        && !labeled.iter().map(|message| message.hub).all_equal();
+    let only_waits =
+        |rank: &WireRank| matches!(rank, WireRank::WaitingRequest | WireRank::WaitingReply);
     let claims_of_tree = |best: &LaneMessage<'_>| {
         let tree = best.tree()?;
         let members = labeled.iter().filter(|message| message.tree() == Some(tree));
         let strokes = members.filter_map(LaneMessage::stroke).sorted().dedup();
         Some((WireRank::of(best), strokes.map(|stroke| Claim::Wires(tree, stroke)).collect()))
     };
-    labeled.iter().unique_by(|message| message.tree()).filter_map(claims_of_tree).collect()
+    let trees = labeled.iter().unique_by(|message| message.tree()).filter_map(claims_of_tree);
+    trees.filter(|(rank, _)| !(is_thicket && only_waits(rank))).collect()
 }
 
 /// The order in which wires are claimed. A tree ranks as high as its best wire.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum WireRank {
+    Selected,
     NewBroadcast,
-    /// It is selected, highlighted or next.
+    /// It is highlighted or next.
     PointedOut,
     ImportantTrail,
     JustSent,
@@ -163,6 +156,8 @@ impl WireRank {
         let view = message.view();
         if view.is_just_delivered() {
             if delivered::is_important(message) { Self::ImportantTrail } else { Self::RoutineTrail }
+        } else if view.prominence == Prominence::Selected {
+            Self::Selected
         } else if message.is_in_new_broadcast() {
             Self::NewBroadcast
         } else if view.prominence <= Prominence::MilestoneSubject {

@@ -9,7 +9,7 @@
 //!     a reply, at its hub               a request, in its column
 //! ```
 //!
-//! The label first reserves one of its [`LabelWidths`]. Once everything else has a place, it grows
+//! The label first [claims a width](widths_to_claim). Once everything else has a place, it grows
 //! into the room that is left.
 
 use itertools::{Itertools, chain};
@@ -29,27 +29,40 @@ const GAP_BEFORE_WIRE: u16 = 4;
 /// read as their first word.
 const MARGIN_AROUND_LOOSE_TAG: Margin = Margin::new(8, 0);
 
-/// The widths that the label can claim.
+/// The points in the order of claims at which the label may ask for more room.
 #[derive(Clone, Copy)]
-pub(super) struct LabelWidths {
-    /// `▲A0 p1b`
-    pub(super) least: u16,
-    /// `▲ A0 p1b(0.1,…A)` or `▲✗ A0 p2b rejects 0.0`
-    pub(super) short: u16,
-    /// `▲ A0 p1b(0.1,⟨0.0,1,A⟩)`
-    pub(super) complete: u16,
-    /// `▲ A0 p1b(0.1,[⟨0.0,1,A⟩])`
-    pub(super) compact: u16,
+pub(super) enum Turn {
+    BeforeBroadcast,
+    BeforeLabels,
+    BeforeWires,
+    Last,
 }
 
-impl LabelWidths {
-    pub(super) fn of(LaneMessage { label, .. }: LaneMessage<'_>) -> Self {
-        Self {
-            least: label.min_uncut_width(),
-            short: label.short_width(),
-            complete: label.min_complete_width(),
-            compact: label.compact_width(),
+/// Returns the widths that the label of the delivered message of `lane` claims at `turn`.
+///
+/// | Width | Example | A milestone's or a page's | Picked by hand | Routine |
+/// |---|---|---|---|---|
+/// | uncut | `▲A0 p1b` | | before wires | before wires |
+/// | short | `▲ A0 p1b(0.1,…A)` | before the broadcast | before wires | last |
+/// | complete | `▲ A0 p1b(0.1,⟨0.0,1,A⟩)` | before labels | before wires | last |
+/// | compact | `▲ A0 p1b(0.1,[⟨0.0,1,A⟩])` | last | last | last |
+///
+/// So a routine delivery gives up its contents before a waiting message gives up its wire.
+pub(super) fn widths_to_claim(lane: &Lane<'_>, turn: Turn) -> Vec<u16> {
+    let Some(message @ LaneMessage { label, .. }) = &lane.delivered else {
+        return Vec::new();
+    };
+    match turn {
+        Turn::BeforeBroadcast | Turn::BeforeLabels if !is_important(message) => Vec::new(),
+        Turn::BeforeBroadcast => vec![label.short_width()],
+        Turn::BeforeLabels => vec![label.min_complete_width()],
+        Turn::BeforeWires if message.view().prominence > Prominence::DeliveredByUser => {
+            vec![label.min_uncut_width()]
         }
+        Turn::BeforeWires => {
+            vec![label.min_uncut_width(), label.short_width(), label.min_complete_width()]
+        }
+        Turn::Last => vec![label.short_width(), label.min_complete_width(), label.compact_width()],
     }
 }
 

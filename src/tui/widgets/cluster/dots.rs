@@ -23,7 +23,7 @@ use crate::tui::app::ClickTarget;
 use crate::tui::scene::picture::MessageState;
 use crate::tui::widgets::ClickAreas;
 use crate::tui::widgets::text::{clipped_column_areas, display_width, message_style};
-use crate::tui::widgets::theme::{DIM, KEYCAP, PLAIN};
+use crate::tui::widgets::theme::{BOLD, DIM, KEYCAP, PLAIN};
 
 /// More dots than this can't be told apart at a glance, so their number is written instead.
 const MAX_DOTS: usize = 6;
@@ -167,6 +167,9 @@ impl<'a> DotRow<'a> {
                 // The message that the digit delivers keeps its dot, even if the rest become `+7`.
                 self.push_dots(&group[..1], format);
                 self.push_dots(&group[1..], format);
+                if group[0].message.is_next && format == DotFormat::WithWords {
+                    self.pieces.push((Span::styled(" next", BOLD), None));
+                }
                 continue;
             }
             if !shows_as_number(group.len(), format) {

@@ -278,6 +278,9 @@ impl MessageLabel<'_> {
     pub(super) fn words_for_dot(self) -> [String; 2] {
         let Envelope { from, to, message } = self.message.envelope;
         let kind = message.kind();
+        if self.message.is_next && self.digit().is_some() {
+            return [format!(" {kind} next"), " next".to_owned()];
+        }
         match self.message.rejection {
             Some(Rejection::Awaited(_)) => [format!(" ✗ to {to}"), " ✗".to_owned()],
             Some(Rejection::Late | Rejection::Ignored) => [" ✗ late".to_owned(), " ✗".to_owned()],

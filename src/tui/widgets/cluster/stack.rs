@@ -15,7 +15,7 @@ use itertools::{Itertools, chain};
 use ratatui::layout::Constraint::Fill;
 use ratatui::layout::{Layout, Position, Rect};
 
-use super::channel::{Route, area_between, free_parts, middle, widen};
+use super::channel::{Route, free_parts, middle, widen};
 use super::dots::{DotFormat, Dots};
 use super::labels::Direction;
 use super::lane::LaneMessage;
@@ -79,7 +79,7 @@ impl<'a> WantedLabel<'a> {
                 .min(column_width.saturating_sub(WIDTH_OF_EDGE_WIRES))
                 .max(essential_width)
         };
-        Self { message, min_width }
+        Self { message, min_width: min_width.max(label.min_uncut_width().min(column_width)) }
     }
 }
 
@@ -239,15 +239,18 @@ fn one_dot_per_half<'a>(
 impl Obstacles<'_> {
     /// Returns the part of `row` in which `label` covers no other wire, and can touch its own `route`.
     fn room_for(&self, label: WantedLabel<'_>, route: Option<Route>, row: Rect) -> Option<Rect> {
-        let mut obstacles = self.areas_except(route).collect_vec();
-        // Right beside a label, another message's bus or arrowhead would seem to be that label's.
+        // Right beside a label, another message's wire would seem to be that label's. Only the dashed
+        // branch of a delivered reply can't be mistaken.
+        let mut obstacles = Vec::from_iter(self.delivered.map(widen));
         for other in self.routes.iter().filter(|other| Some(**other) != route) {
-            let [_, bus, _] = other.segments();
+            let [stem, bus, branch] = other.segments();
             let is_trail = self.delivered.is_some_and(|label| label.contains(other.port));
-            let ends = [other.port, other.foot].map(|end| area_between(end, end));
-            obstacles.extend(chain([bus], ends.into_iter().filter(|_| !is_trail)).map(widen));
+            obstacles.extend([
+                widen(stem),
+                widen(bus),
+                if is_trail { branch } else { widen(branch) },
+            ]);
         }
-        obstacles.extend(self.delivered.map(widen));
         let is_wide_enough = |part: &Rect| part.width >= label.min_width;
         let Some(route) = route else {
             return free_parts(row, obstacles).into_iter().find(is_wide_enough);
@@ -266,13 +269,10 @@ impl Obstacles<'_> {
         parts.find(|part| widen(*part).contains(junction))
     }
 
-    /// Returns the parts of `row` that keep a blank from whatever else is in it.
+    /// Returns the parts of `row` that keep a blank from whatever else is in it. A wire at the
+    /// column's left edge is outside the row, and so doesn't shift the dots.
     fn parts_for_dots(&self, row: Rect) -> Vec<Rect> {
-        free_parts(row, self.areas_except(None).filter(|area| area.intersects(row)).map(widen))
-    }
-
-    fn areas_except(&self, own: Option<Route>) -> impl Iterator<Item = Rect> {
-        let others = self.routes.iter().filter(move |route| Some(**route) != own);
-        chain(others.flat_map(Route::segments), self.delivered)
+        let areas = chain(self.routes.iter().flat_map(Route::segments), self.delivered);
+        free_parts(row, areas.filter(|area| area.intersects(row)).map(widen))
     }
 }
