@@ -74,7 +74,13 @@ fn extra_messages_in_shared_labels(screen: &DrawnScreen) -> usize {
             .filter(|symbol| *symbol == ',')
             .count()
     });
-    ranges.chain(lists).sum()
+    // A narrow label has its slots after the ballot: `p2a(0.1,1,3–4)`.
+    let arguments = ["p2a(", "p2b("].into_iter().flat_map(|kind| text.split(kind).skip(1));
+    let narrow_lists = arguments.map(|rest| {
+        let list = rest.chars().take_while(|symbol| "0123456789.–,".contains(*symbol));
+        list.filter(|symbol| *symbol == ',').skip(1).count()
+    });
+    ranges.chain(lists).chain(narrow_lists).sum()
 }
 
 /// Returns how many messages are in labels, dots and counts. Asserts that together they are the

@@ -503,3 +503,14 @@ fn wire_never_cuts_off_a_label_in_a_narrow_column() {
 fn waiting_labels_make_way_for_a_message_that_the_user_has_delivered() {
     sandbox().resize(80, 23).press("v space").apply("crash L0").press("> 2").shows("delivered");
 }
+
+#[test]
+fn each_rejection_of_a_duel_has_its_wire_when_it_is_sent() {
+    let mut tui = sandbox();
+    tui.press("D").repeat("space", 18);
+    for _ in 0..3 {
+        let wired = assert_wires_are_true(tui.press("space").shows(" rejects p2a"));
+        let mut sent = tui.run_tree().last_step().unwrap().sent_messages();
+        assert!(sent.all(|rejection| wired.contains(rejection)), "{}", tui.text());
+    }
+}

@@ -142,6 +142,8 @@ fn wire_claims<'a>(arrangement: &Arrangement<'a>) -> Vec<(WireRank, Vec<Claim<'a
 enum WireRank {
     Selected,
     NewBroadcast,
+    /// Its note leaves its label no room to name the receiver.
+    NewRejection,
     /// It is highlighted or next.
     PointedOut,
     ImportantTrail,
@@ -160,6 +162,8 @@ impl WireRank {
             Self::Selected
         } else if message.is_in_new_broadcast() {
             Self::NewBroadcast
+        } else if view.is_just_sent && view.is_rejection() {
+            Self::NewRejection
         } else if view.prominence <= Prominence::MilestoneSubject {
             Self::PointedOut
         } else if view.is_just_sent {

@@ -155,7 +155,10 @@ impl<'a> DotRow<'a> {
         let digit_of =
             |label: &MessageLabel<'_>| label.digit().filter(|_| format <= DotFormat::WithoutWords);
         let mut labels = labels.to_vec();
-        labels.sort_by_key(|label| digit_of(label).unwrap_or(u8::MAX));
+        // Between two digits, the word "next" could belong to either.
+        labels.sort_by_key(|label| {
+            (digit_of(label).is_none(), label.message.is_next, digit_of(label))
+        });
         let groups = labels.chunk_by(|first, second| digit_of(first) == digit_of(second));
         for (index, group) in groups.enumerate() {
             if index > 0 {

@@ -240,7 +240,8 @@ impl Obstacles<'_> {
     /// Returns the part of `row` in which `label` covers no other wire, and can touch its own `route`.
     fn room_for(&self, label: WantedLabel<'_>, route: Option<Route>, row: Rect) -> Option<Rect> {
         // Right beside a label, another message's wire would seem to be that label's. Only the dashed
-        // branch of a delivered reply can't be mistaken.
+        // branch of a delivered reply can't be mistaken, unless the label's own bus has to cross it.
+        let is_on_own_bus = route.is_some_and(|route| route.bus_y == row.y);
         let mut obstacles = Vec::from_iter(self.delivered.map(widen));
         for other in self.routes.iter().filter(|other| Some(**other) != route) {
             let [stem, bus, branch] = other.segments();
@@ -248,7 +249,7 @@ impl Obstacles<'_> {
             obstacles.extend([
                 widen(stem),
                 widen(bus),
-                if is_trail { branch } else { widen(branch) },
+                if is_trail && !is_on_own_bus { branch } else { widen(branch) },
             ]);
         }
         let is_wide_enough = |part: &Rect| part.width >= label.min_width;
