@@ -154,32 +154,36 @@ impl<'a> DotRow<'a> {
     fn push_waiting(&mut self, labels: &[MessageLabel<'a>], format: DotFormat) {
         let digit_of =
             |label: &MessageLabel<'_>| label.digit().filter(|_| format <= DotFormat::WithoutWords);
-        let mut labels = labels.to_vec();
+        let (mut with_digit, without_digit): (Vec<MessageLabel<'a>>, Vec<_>) =
+            labels.iter().partition(|label| digit_of(label).is_some());
         // Between two digits, the word "next" could belong to either.
-        labels.sort_by_key(|label| {
-            (digit_of(label).is_none(), label.message.is_next, digit_of(label))
-        });
-        let groups = labels.chunk_by(|first, second| digit_of(first) == digit_of(second));
+        with_digit.sort_by_key(|label| (label.message.is_next, label.digit()));
+        let groups = with_digit.chunk_by(|first, second| first.digit() == second.digit());
         for (index, group) in groups.enumerate() {
             if index > 0 {
                 self.push_text(" ");
             }
-            if let Some(digit) = digit_of(&group[0]) {
-                let style = if group[0].picture.is_in_task() { KEYCAP } else { PLAIN };
-                self.pieces.push((Span::styled(digit.to_string(), style), None));
-                // The message that the digit delivers keeps its dot, even if the rest become `+7`.
-                self.push_dots(&group[..1], format);
-                self.push_dots(&group[1..], format);
-                if group[0].message.is_next && format == DotFormat::WithWords {
-                    self.pieces.push((Span::styled(" next", BOLD), None));
-                }
-                continue;
+            let style = if group[0].picture.is_in_task() { KEYCAP } else { PLAIN };
+            self.pieces.extend(
+                group[0].digit().map(|digit| (Span::styled(digit.to_string(), style), None)),
+            );
+            // The message that the digit delivers keeps its dot, even if the rest become `+7`.
+            self.push_dots(&group[..1], format);
+            self.push_dots(&group[1..], format);
+            if group[0].message.is_next && format == DotFormat::WithWords {
+                self.pieces.push((Span::styled(" next", BOLD), None));
             }
-            if !shows_as_number(group.len(), format) {
-                self.push_text("+");
-            }
-            self.push_dots(group, format);
         }
+        if without_digit.is_empty() {
+            return;
+        }
+        if !with_digit.is_empty() {
+            self.push_text(" ");
+        }
+        if !shows_as_number(without_digit.len(), format) {
+            self.push_text("+");
+        }
+        self.push_dots(&without_digit, format);
     }
 
     /// Writes `▿●● held`. At a wall on the right, writes `held ●●▹`, so that the arrowhead touches

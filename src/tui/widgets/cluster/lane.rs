@@ -61,7 +61,7 @@ pub(super) enum Course {
 impl<'a> Lane<'a> {
     /// Returns the lanes that have messages.
     pub(super) fn all(layout: &ClusterLayout<'a>) -> Vec<Self> {
-        let messages = LaneMessage::all(layout).sorted_by_key(|message| {
+        let messages = LaneMessage::all(layout).sorted_by_cached_key(|message| {
             (message.column.lane.as_position(), message.column.area.x, message.sort_key())
         });
         let lanes = messages.as_slice().chunk_by(|one, other| one.column.lane == other.column.lane);

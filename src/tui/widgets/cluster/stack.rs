@@ -92,8 +92,10 @@ impl<'a> Stack<'a> {
         obstacles: &Obstacles<'_>,
         is_lane_quiet: bool,
     ) -> Option<Self> {
-        let has_label = |message| labels.iter().any(|(label, _)| label.message == message);
-        let unlabeled = messages.iter().filter(|message| !has_label(**message));
+        let has_label = |message: &LaneMessage<'_>| {
+            labels.iter().any(|(label, _)| label.message.age_rank == message.age_rank)
+        };
+        let unlabeled = messages.iter().filter(|message| !has_label(message));
         let dots = Dots::new(unlabeled.map(|message| message.label).collect());
         if dots.is_empty() {
             let spots = one_per_row(labels, obstacles).or_else(|| side_by_side(labels, obstacles));
@@ -215,9 +217,9 @@ fn room_in_own_row(
         }
         rooms.extend(parts);
     }
-    let wanted_width = dots.width_without_words();
     let first_with = |width| rooms.iter().copied().find(|room: &Rect| room.width >= width);
-    first_with(wanted_width).or_else(|| first_with(MIN_DOTS_WIDTH))
+    let room_for_count = first_with(MIN_DOTS_WIDTH)?;
+    Some(first_with(dots.width_without_words()).unwrap_or(room_for_count))
 }
 
 /// If there are two `dots`, gives each a half of the `column` in the row of `room`, so that both can
