@@ -21,7 +21,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("⟨0.1, 1, A⟩", "A pvalue: ballot 0.1, slot 1, command A."),
     ("0.1", "A ballot: round 0 of leader L1. Its votes keep L1's color."),
     ("filled title", "The leader in charge, or an acceptor at a leader's ballot."),
-    ("reverse video", "A change (yellow for a replaced proposal), or your selection."),
+    ("reverse video", "Your selection, or a change. Yellow is a replaced proposal."),
     ("2▾ L1→A0 p2a", "Message 2, in flight on its way down. Pick it to deliver it."),
     ("p2a slots 6–9", "Four messages in one label. The oldest is delivered first."),
     ("filled message", "The next to move, or a milestone's cause (the next is bold)."),
