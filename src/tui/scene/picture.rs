@@ -244,7 +244,9 @@ impl Rejection {
         };
         // With several open slots, each commander gets a rejection, but only the first one preempts.
         let leader = world.leader_state(id);
-        let highest_known = leader.preempted_by.max(Some(leader.ballot_num));
+        // A late `adopted` can activate a preempted leader, which has to be preempted again.
+        let highest_known =
+            leader.preempted_by.filter(|_| !leader.active).max(Some(leader.ballot_num));
         let is_old_news = Some(rejected) < highest_known && message.ballot() <= highest_known;
         Some(if is_old_news || world.is_late_reply(envelope) {
             Self::Late
@@ -357,7 +359,7 @@ impl MessageView<'_> {
 }
 
 /// How much a message stands out. Where there is no room for all labels, the earlier variant wins,
-/// and among equals the older message.
+/// and among equals a message with a row and a digit, and then the older one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Prominence {
     /// The user has selected it. It is in reverse video.

@@ -75,3 +75,11 @@ fn in_a_duel_over_several_slots_only_the_rejection_that_preempts_arrives_in_red(
         assert_eq!(is_red, tui.text().contains("is preempted"), "{}", tui.text());
     }
 }
+
+#[test]
+fn rejection_is_not_late_for_a_preempted_leader_that_has_become_active_again() {
+    let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 A; elect L0");
+    tui.apply("deliver L0>A0 p1a; deliver L0>A1 p1a; elect L1; elect L1; phase1 L1 A2");
+    tui.apply("deliver L0>A2 p2a; deliver A2>L0; deliver A0>L0; deliver A1>L0");
+    tui.apply("deliver L0>A2 p2a; deliver A2>L0").shows("L0 is preempted").shows("rejects 1.0");
+}

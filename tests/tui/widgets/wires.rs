@@ -497,6 +497,8 @@ fn selected_message_gets_its_wire_before_a_new_broadcast_does() {
 fn wire_never_cuts_off_a_label_in_a_narrow_column() {
     let mut tui = Tui::sandbox(cluster(5, 3, 2));
     tui.press("v end space space space f u enter").shows("×2");
+    let mut tui = Tui::sandbox(Cluster { clients: 2, ..cluster(5, 2, 2) });
+    tui.press("> p L 0 e L 1 e L 0 e L 0 > > > > 2 space").does_not_show("1…");
 }
 
 #[test]

@@ -5,7 +5,8 @@
 //!
 //! The contents don't fit if:
 //!
-//! - `feet`: a column would have three trees, or a wire would pass a label in a lane of two rows.
+//! - `delivered`: the delivered label would be cut off.
+//! - `feet`: a column would have three trees, or a solid wire would pass a label in a low lane.
 //! - `channel`: a hub is too narrow for its ports, the lane is too low for its buses, or two fans
 //!   would touch other than in a few plain crossings.
 //! - `stack`: a label has no row in which it is readable and on its wire, or the dots have no room.

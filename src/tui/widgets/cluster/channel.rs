@@ -14,7 +14,7 @@
 //! has placed those. The rest takes three stages:
 //!
 //! 1. [`fans`] sorts the branches of each hub by their feet. Neighbors of one tree form a *fan*.
-//! 2. [`ports`] gives each fan a port. Ports keep the order of their feet, so fans don't cross.
+//! 2. [`ports`] gives each fan a port. Ports keep the order of their feet, to avoid crossings.
 //!    A label at a port may then [push a foot aside](FanAtPort::with_feet_clear_of).
 //! 3. [`buses`] gives each fan a row in which to run sideways.
 

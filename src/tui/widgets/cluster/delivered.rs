@@ -42,7 +42,7 @@ pub(super) enum Turn {
 ///
 /// | Width | Example | A milestone's or a page's | Picked by hand | Routine |
 /// |---|---|---|---|---|
-/// | uncut | `▲A0 p1b` | | before wires | before wires |
+/// | uncut | `▲A0 p1b` | before wires | before wires | before wires |
 /// | short | `▲ A0 p1b(0.1,…A)` | before the broadcast | before wires | last |
 /// | complete | `▲ A0 p1b(0.1,⟨0.0,1,A⟩)` | before labels | before wires | last |
 /// | compact | `▲ A0 p1b(0.1,[⟨0.0,1,A⟩])` | last | last | last |

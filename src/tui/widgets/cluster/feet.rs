@@ -10,6 +10,7 @@
 //!
 //! A tree that owns all labels of a column takes its middle. Otherwise it takes the left edge or, if
 //! the column's other tree lies further left, the right edge. There is no room for a third.
+//! The trail of a delivered message may take the left edge even with the column to itself.
 
 use itertools::Itertools;
 use ratatui::layout::Rect;

@@ -222,7 +222,7 @@ impl MessageLabel<'_> {
         display_width(&text) + display_width(&self.required_tag())
     }
 
-    /// Returns the words that follow the label, after a blank, or an empty string.
+    /// Returns the words that follow the label, with their separator, or an empty string.
     pub(super) fn tag(self) -> String {
         let tag = self.picture.tag(self.message);
         // "late next" would read as one phrase.
@@ -273,13 +273,14 @@ impl MessageLabel<'_> {
         }
     }
 
-    /// Returns the words that may follow the message's dot, the longest first. They are short enough
-    /// to stay the same whether or not a wire passes through the middle of the column.
+    /// Returns the words that may follow the message's dot, the longest first. They leave out the
+    /// contents, which would come and go with the wire in the middle of the column.
     pub(super) fn words_for_dot(self) -> [String; 2] {
         let Envelope { from, to, message } = self.message.envelope;
         let kind = message.kind();
         if self.message.is_next && self.digit().is_some() {
-            return [format!(" {kind} next"), " next".to_owned()];
+            let what = if self.message.is_rejection() { "✗" } else { kind.name() };
+            return [format!(" {what} next"), " next".to_owned()];
         }
         match self.message.rejection {
             Some(Rejection::Awaited(_)) => [format!(" ✗ to {to}"), " ✗".to_owned()],

@@ -1,7 +1,8 @@
 //! Sorts the messages of a picture into *lanes*, the gaps between the rows of boxes.
 //!
 //! A message waits in the column of the box at one of its ends. The box at its other end is its
-//! *hub*, if that is right across the lane. Wires with the same hub and direction form a *tree*.
+//! *hub*, if that is right across the lane. Wires with the same hub and direction form a *tree*,
+//! except that rejections and a delivered reply have trees of their own.
 
 use itertools::Itertools;
 use ratatui::layout::Rect;

@@ -103,7 +103,7 @@ impl<'a> Stack<'a> {
         }
         let spots = one_per_row(labels, obstacles)?;
         let Some(area) = room_in_own_row(messages, &dots, &spots, obstacles) else {
-            return Self::with_dots_beside_label(spots, dots);
+            return Self::with_dots_beside_label(spots, dots, obstacles);
         };
         if is_lane_quiet
             && let Some(dots) = one_dot_per_half(&dots, area, messages[0].column.area, obstacles)
@@ -114,8 +114,12 @@ impl<'a> Stack<'a> {
     }
 
     /// Puts `dots` at the end of the label that can best spare the room.
-    fn with_dots_beside_label(mut labels: Vec<LabelSpot<'a>>, dots: Dots<'a>) -> Option<Self> {
-        let has_no_alternative = matches!(labels[..], [LabelSpot { route: None, .. }]);
+    fn with_dots_beside_label(
+        mut labels: Vec<LabelSpot<'a>>,
+        dots: Dots<'a>,
+        obstacles: &Obstacles<'_>,
+    ) -> Option<Self> {
+        let has_no_alternative = labels.len() == 1 && obstacles.routes.is_empty();
         let hosts = labels.iter_mut().filter(|spot| spot.width_past_wire() > MIN_DOTS_WIDTH);
         let host = hosts.min_by_key(|LabelSpot { message, .. }| {
             (message.label.is_highlighted(), message.view().is_next, message.label.compact_width())
