@@ -7,9 +7,8 @@
 use std::collections::BTreeSet;
 
 use crate::engine::protocol::{CommandId, ProcessId, Slot};
-use crate::engine::sim::{Measurement, Measurements, SetupError, World, process_fields};
+use crate::engine::sim::{Measurement, Measurements, SetupError, State, World, process_fields};
 use crate::engine::syntax::{ActionError, parse_action, suggestion_suffix};
-use crate::engine::timeline::RunTree;
 use crate::engine::wording::comma_separated;
 
 /// The reason an assertion is malformed or false.
@@ -37,21 +36,21 @@ pub(super) enum AssertionError {
     Mismatch { subject: String, expected: String, actual: String },
 }
 
-/// Checks `assertion` against the current state of `run`.
-pub(super) fn check_assertion(assertion: &str, run: &RunTree) -> Result<(), AssertionError> {
+/// Checks `assertion` against `state`.
+pub(super) fn check_assertion(assertion: &str, state: &State) -> Result<(), AssertionError> {
     let Some((subject, expected)) = assertion.split_once(':') else {
         return Err(AssertionError::Malformed(assertion.to_owned()));
     };
     let (subject, expected) = (subject.trim(), expected.trim());
     if subject == "in flight" {
-        return check_in_flight(expected, run.world());
+        return check_in_flight(expected, &state.world);
     }
     let actual = if let Some(slot) = subject.strip_prefix("slot ")
         && let Some(slot) = slot.strip_suffix(".chosen")
     {
-        format_chosen_in_slot(slot, run)?
+        format_chosen_in_slot(slot, state)?
     } else {
-        process_field_value(subject, run.world())?
+        process_field_value(subject, &state.world)?
     };
     if normalize_notation(&actual) == normalize_notation(expected) {
         return Ok(());
@@ -67,12 +66,12 @@ pub(super) fn check_assertion(assertion: &str, run: &RunTree) -> Result<(), Asse
 pub(super) fn check_timed_assertion(
     assertion: &str,
     measurements: &Measurements,
-    run: &RunTree,
+    state: &State,
 ) -> Result<(), AssertionError> {
     let (subject, expected) = assertion.split_once(':').unwrap_or((assertion, ""));
     let (subject, expected) = (subject.trim(), expected.trim());
     if subject.contains('.') || subject == "in flight" {
-        return check_assertion(assertion, run);
+        return check_assertion(assertion, state);
     }
     let Some(Measurement { value: actual, .. }) = measurement_named_in(assertion, measurements)
     else {
@@ -119,11 +118,11 @@ fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {
 }
 
 /// Returns the commands chosen for `slot`, or `nothing`.
-fn format_chosen_in_slot(slot: &str, run: &RunTree) -> Result<String, AssertionError> {
+fn format_chosen_in_slot(slot: &str, state: &State) -> Result<String, AssertionError> {
     let Ok(number) = slot.trim().parse() else {
         return Err(AssertionError::InvalidSlot(slot.to_owned()));
     };
-    let chosen = run.history().chosen_commands_in_slot(Slot(number));
+    let chosen = state.history().chosen_commands_in_slot(Slot(number));
     let commands: BTreeSet<CommandId> = chosen.map(|(command, _)| command).collect();
     if commands.is_empty() {
         return Ok("nothing".to_owned());

@@ -16,6 +16,7 @@ pub mod format;
 mod frames;
 mod progress;
 mod recording;
+mod shown_run;
 mod task;
 mod task_rules;
 mod timed_part;
@@ -30,6 +31,7 @@ pub use frames::{
 };
 pub use progress::{FirstAnswer, Help, LessonProgress, OutdatedAttempt};
 pub use recording::Recording;
+pub use shown_run::{PlottedRun, ShownRun};
 pub use task::Task;
 pub use task_rules::{ActionNotAllowed, check_restarts_only_crashed};
 pub use timed_part::TimedPart;

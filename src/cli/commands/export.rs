@@ -189,7 +189,7 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
             Ok(figures.iter().map(|figure| widgets::buffer_to_string(figure) + "\n").collect())
         }
         (ExportFormat::Log, _) => {
-            let log = export_log(screen_scene(&app).history.run)?;
+            let log = export_log(screen_scene(&app).history.run.with_steps())?;
             // The first line describes the cluster, and `check-log` refuses a log with no more.
             if log.lines().count() == 1 { Err(ExportError::NoEvents) } else { Ok(log) }
         }
@@ -205,7 +205,7 @@ fn first_diagram_step(
 ) -> Result<u32, ExportError> {
     let [at_start, at_end] = [positions.start(), positions.end()].map(|&position| {
         app.seek(position);
-        screen_scene(app).history.run.actions()
+        screen_scene(app).history.run.with_steps().actions()
     });
     if !at_end.starts_with(&at_start) {
         return Err(ExportError::DifferentRuns);
@@ -229,7 +229,11 @@ fn requested_positions(
         }
         None => {
             let run = session.run();
-            (0, run.step_number() as usize, run.length_including_steps_ahead() as usize)
+            (
+                0,
+                run.step_number() as usize,
+                run.with_steps().length_including_steps_ahead() as usize,
+            )
         }
     };
     let start = args.step.unwrap_or(default_step);

@@ -29,7 +29,7 @@ pub use replay::{MissingQuorum, PhaseInstance, Replay};
 pub use run_tree::RunTree;
 pub use scenario::{run_from_scenario, run_from_scenario_until_error, scenario_from_run};
 pub use suggested_action::{next_timed_action, run_until_idle, suggested_action};
-pub use timetable::{MAX_TIMETABLE_TIME, TimedRun, TimetableError};
+pub use timetable::{MAX_TIMETABLE_TIME, TimedRun, TimetableError, UnrecordedRun};
 
 // Public only for the application and its tests.
 #[doc(hidden)]

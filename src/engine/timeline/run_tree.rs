@@ -17,8 +17,8 @@ use super::rows::LabelRows;
 use crate::engine::narration::ViewOptions;
 use crate::engine::protocol::PValue;
 use crate::engine::sim::{
-    Action, Clock, Envelope, History, InvalidTiming, NotEnabled, RunCosts, Setup, SetupError,
-    State, Step, TimingSettings, World,
+    Action, Clock, Envelope, Event, History, InvalidTiming, NotEnabled, RunCosts, Setup,
+    SetupError, State, Step, TimingSettings, World,
 };
 use crate::engine::syntax::{TimedLine, format_action};
 
@@ -35,6 +35,29 @@ const MAX_EVENTS: usize = 250_000;
 /// Maximum number of messages in flight, summed over all steps. The time to compute a step grows
 /// with the messages in flight, so this limits how long a file takes to load.
 const MAX_IN_FLIGHT_SUM: usize = 20_000_000;
+
+/// What counts toward the size limit of a run, summed over the steps of all its branches.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct RunSize {
+    pub(super) steps: usize,
+    events: usize,
+    messages_in_flight: usize,
+}
+
+impl RunSize {
+    /// Counts a step that had `events`, and led to `world`.
+    pub(super) fn add_step(&mut self, events: &[Event], world: &World) {
+        self.steps += 1;
+        self.events += events.len();
+        self.messages_in_flight += world.network().messages_with_copy_counts().len();
+    }
+
+    pub(super) const fn is_at_limit(self) -> bool {
+        self.steps >= MAX_STEPS
+            || self.events >= MAX_EVENTS
+            || self.messages_in_flight >= MAX_IN_FLIGHT_SUM
+    }
+}
 
 /// All runs tried from one initial state, and the current position among them.
 ///
@@ -61,10 +84,7 @@ pub struct RunTree {
     setup: Setup,
     start: State,
     pub(super) nodes: Tree<Node>,
-    /// Number of events in all branches.
-    event_count: usize,
-    /// Number of messages in flight, summed over all steps.
-    in_flight_sum: usize,
+    size: RunSize,
     /// The texts that are attached to steps, in the order in which they were first written.
     pub(super) captions: IndexMap<TreeNodeId, String, FxBuildHasher>,
     /// The first step of the change that was undone last, as long as it is ahead.
@@ -101,8 +121,7 @@ impl RunTree {
             setup,
             nodes: Tree::new(root),
             start,
-            event_count: 0,
-            in_flight_sum: 0,
+            size: RunSize::default(),
             captions: IndexMap::default(),
             undone_change: None,
             unused_timing: None,
@@ -145,9 +164,7 @@ impl RunTree {
 
     /// Returns `true` if the tree has reached its size limit, and takes no new steps.
     pub fn is_full(&self) -> bool {
-        self.step_count_in_all_branches() >= MAX_STEPS
-            || self.event_count >= MAX_EVENTS
-            || self.in_flight_sum >= MAX_IN_FLIGHT_SUM
+        self.size.is_at_limit()
     }
 
     /// Returns a number that grows with every change to the tree, or to the position in it.
@@ -224,8 +241,7 @@ impl RunTree {
     /// Adds `child` after the current state, counts it toward the size limit, and moves to it.
     fn push_node(&mut self, child: Node) {
         if let Some(step) = &child.step {
-            self.event_count += step.events.len();
-            self.in_flight_sum += step.after.world.network().messages_with_copy_counts().len();
+            self.size.add_step(&step.events, &step.after.world);
         }
         let child = self.nodes.push_child(child);
         self.jump(child);

@@ -6,9 +6,9 @@
 
 use std::time::Duration;
 
-use super::run_tree::RunTree;
+use super::run_tree::{RunSize, RunTree};
 use crate::engine::sim::{
-    Action, Clock, InvalidTiming, NotEnabled, Simulation, TimingSettings, World,
+    Action, Clock, InvalidTiming, NotEnabled, Simulation, State, TimingSettings, World,
 };
 use crate::engine::syntax::{ActionError, FieldError, FieldPath, TimedLine, parse_actions};
 
@@ -43,8 +43,8 @@ pub enum TimetableError {
     },
 }
 
-/// A run that can play a timetable: a [`RunTree`], which keeps its steps, or a [`Simulation`],
-/// which doesn't. A timetable leads to the same steps in both.
+/// A run that can play a timetable: a [`RunTree`], which keeps its steps, or a [`Simulation`] or an
+/// [`UnrecordedRun`], which don't. A timetable leads to the same steps in each.
 pub trait TimedRun {
     /// Returns the current world and its clock. The clock is `None` if timed mode is off.
     fn world_and_clock(&self) -> (&World, Option<&Clock>);
@@ -163,6 +163,60 @@ impl TimedRun for Simulation {
     }
 
     fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
-        self.apply_at(time, &action)
+        self.apply_at(time, &action).map(drop)
+    }
+}
+
+/// A [`Simulation`] with the size limit of a [`RunTree`], so that a tree can record the same
+/// timetable later.
+#[derive(Clone, Debug)]
+pub struct UnrecordedRun {
+    simulation: Simulation,
+    size: RunSize,
+}
+
+impl UnrecordedRun {
+    /// Starts a run in `state` at time zero, with the default timing.
+    #[expect(clippy::missing_panics_doc, reason = "the default timing is valid")]
+    pub fn new(state: State) -> Self {
+        let simulation = Simulation::new(state, TimingSettings::default());
+        Self {
+            simulation: simulation.expect("the default timing is valid"),
+            size: RunSize::default(),
+        }
+    }
+
+    /// Returns the current state.
+    pub fn state(&self) -> &State {
+        self.simulation.state()
+    }
+
+    /// Returns the clock, which has the metrics.
+    pub fn clock(&self) -> &Clock {
+        self.simulation.clock()
+    }
+
+    /// Returns the number of steps that led to the current state.
+    pub const fn step_number(&self) -> u32 {
+        self.size.steps as u32
+    }
+}
+
+impl TimedRun for UnrecordedRun {
+    fn world_and_clock(&self) -> (&World, Option<&Clock>) {
+        self.simulation.world_and_clock()
+    }
+
+    fn change_timing(&mut self, settings: TimingSettings) -> Result<(), InvalidTiming> {
+        self.simulation.change_timing(settings)
+    }
+
+    fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
+        if self.size.is_at_limit() {
+            return Err(NotEnabled::RunIsFull(self.size.steps));
+        }
+        let events = self.simulation.apply_at(time, &action)?;
+        self.size.add_step(&events, &self.simulation.state().world);
+        Ok(())
     }
 }

@@ -13,12 +13,13 @@ use crate::engine::narration::{ViewOptions, VoteGrid, describe_violation};
 use crate::engine::protocol::Slot;
 use crate::engine::sim::{Envelope, Step, Violation, World};
 use crate::engine::timeline::RunTree;
+use crate::lesson::ShownRun;
 
 /// A run, and how much the panels and the log grid may tell about it.
 #[derive(Clone, Copy)]
 pub struct RunHistory<'a> {
     /// The run, at the state that is on screen.
-    pub run: &'a RunTree,
+    pub run: ShownRun<'a>,
     /// The fields and concepts that are visible.
     pub view: &'a ViewOptions,
     /// The virtual time in timed mode.

@@ -8,14 +8,14 @@ use super::picture::Motion;
 use crate::engine::narration::ViewOptions;
 use crate::engine::sim::{Action, Clock, Envelope, Machine};
 use crate::engine::timeline::RunTree;
-use crate::lesson::{LessonFrame, Task};
+use crate::lesson::{LessonFrame, ShownRun, Task};
 
 /// A state of a run, and what the user is doing with it.
 #[derive(Clone)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct SceneInput<'a> {
     /// The run, positioned at the state to show.
-    pub run: &'a RunTree,
+    pub run: ShownRun<'a>,
     /// The fields and concepts that are visible.
     pub view: &'a ViewOptions,
     /// The kind of screen that shows the run.
@@ -72,7 +72,8 @@ pub enum Selection<'a> {
 
 impl<'a> SceneInput<'a> {
     /// Returns the current state of `run` in a sandbox, with no animation and no next step.
-    pub fn new(run: &'a RunTree, view: &'a ViewOptions) -> Self {
+    pub fn new(run: impl Into<ShownRun<'a>>, view: &'a ViewOptions) -> Self {
+        let run = run.into();
         Self {
             run,
             view,

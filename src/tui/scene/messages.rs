@@ -16,26 +16,36 @@ use super::story::{Highlight, Story, Subject};
 use crate::engine::protocol::{Ballot, Message, Phase, PhaseRequest, ProcessId};
 use crate::engine::sim::{Envelope, Step};
 use crate::engine::timeline::{Bundle, RunTree, anchor_in_flight};
+use crate::lesson::ShownRun;
 
 /// Returns the messages to draw. `story` says which of them to point out.
 pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
-    let mut messages = list_messages(input, story);
+    let run = match input.run {
+        ShownRun::Recorded(run) => run,
+        // A plot has too many messages to follow.
+        ShownRun::Plotted(_) => return Vec::new(),
+    };
+    let mut messages = list_messages(run, input, story);
     if story.merges_labels_across_slots {
-        messages = merge_labels_across_slots(messages, input.run);
+        messages = merge_labels_across_slots(messages, run);
     }
-    let highlight = story.highlight(input.run);
+    let highlight = story.highlight(run);
     for message in messages.iter_mut().filter(|message| message.has_own_label()) {
         message.prominence = prominence(message, input, story, highlight);
     }
     if story.folds_crowds {
-        fold_crowds(&mut messages, story, input.run.label_rows().is_crowded());
+        fold_crowds(&mut messages, story, run.label_rows().is_crowded());
     }
     messages
 }
 
 /// Returns the messages in flight, oldest first, then the lost ones, and last the delivered one.
-fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
-    let (run, world) = (input.run, input.run.world());
+fn list_messages<'a>(
+    run: &'a RunTree,
+    input: &SceneInput<'a>,
+    story: &Story<'a>,
+) -> Vec<MessageView<'a>> {
+    let world = run.world();
     // With many messages in flight, one pass is much faster than a lookup for each message.
     let copies = world.network().messages_with_copy_counts();
     let duplicates: FxHashMap<_, _> = copies.filter(|(_, copies)| *copies > 1).collect();

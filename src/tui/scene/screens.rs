@@ -10,7 +10,7 @@ use super::input::{SceneInput, ScreenKind};
 use super::messages::message_views;
 use super::picture::ClusterPicture;
 use super::queries::{last_step_if_reported, main_content};
-use super::status_lines::{interactive_status_lines, page_status_lines};
+use super::status_lines::{interactive_status_lines, page_status_lines, plot_status_lines};
 use super::story::Story;
 use super::votes::{chosen_headline, slot_with_votes, vote_grid};
 use super::{NarrationStyle, Scene, TextPlacement};
@@ -43,16 +43,22 @@ impl<'a> Scene<'a> {
             ScreenKind::Task { frame, .. } => {
                 Self::interactive(input).with_page_layout(input, frame, TextPlacement::Below)
             }
+            // A plot says nothing about single steps, so its run needn't record them.
+            ScreenKind::Page(frame) if frame.timed_part.is_some() => {
+                let scene = Self {
+                    narration: plot_status_lines(input),
+                    ..Self::new(input, RunHistory::new(input), Story::of_plot())
+                };
+                scene.with_page_layout(input, frame, TextPlacement::Below)
+            }
             ScreenKind::Page(frame) => {
                 let scene = Self::new(input, RunHistory::new(input), Story::of(input));
-                let has_plot = frame.timed_part.is_some();
                 let scene = Self {
                     votes: vote_grid(input),
                     narration: page_status_lines(
                         input,
                         &scene.history,
                         last_step_if_reported(input),
-                        has_plot,
                     ),
                     narration_style: page_narration_style(frame),
                     ..scene
@@ -257,7 +263,8 @@ fn needs_log_grid(input: &SceneInput<'_>) -> bool {
         .replicas()
         .iter()
         .any(|replica| !replica.state.proposals.is_empty() || !replica.state.decisions.is_empty());
-    let is_in_narration = chain(input.run.last_action(), input.next_action).any(involves_replica);
+    let is_in_narration =
+        chain(input.run.with_steps().last_action(), input.next_action).any(involves_replica);
     let replicas_matter = has_entries || is_in_narration || world.partition().is_some();
 
     let box_shows_log = |replica: ProcessId| {

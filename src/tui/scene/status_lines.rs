@@ -92,22 +92,21 @@ impl StatusLine {
     }
 }
 
-/// Returns the caption, the narration of `step` and, on a page that `has_plot`, the reason for a
-/// stall.
+/// Returns the caption, and the narration of `step`.
 pub(super) fn page_status_lines(
     input: &SceneInput<'_>,
     history: &RunHistory<'_>,
     step: Option<&Step>,
-    has_plot: bool,
 ) -> Vec<StatusLine> {
     let narrates_option_changes = input.view.shows_concept(HideableConcept::RuleChanges);
     let step =
         step.filter(|step| narrates_option_changes || !matches!(step.action, Action::SetOption(_)));
-    let mut lines = caption_and_last_step(history, step);
-    if has_plot {
-        lines.extend(stall_reason(input).map(|reason| StatusLine::new(Note, reason)));
-    }
-    lines
+    caption_and_last_step(history, step)
+}
+
+/// Returns the reason why the plotted run is stalled, if it is.
+pub(super) fn plot_status_lines(input: &SceneInput<'_>) -> Vec<StatusLine> {
+    Vec::from_iter(stall_reason(input).map(|reason| StatusLine::new(Note, reason)))
 }
 
 /// Returns the caption, the narration of `step`, the Next line and a note.
@@ -189,7 +188,8 @@ pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
 }
 
 fn has_hit_run_size_limit(input: &SceneInput<'_>) -> bool {
-    input.run.is_full() && input.run.steps_ahead() == 0
+    let run = input.run.with_steps();
+    run.is_full() && run.steps_ahead() == 0
 }
 
 fn most_important_note(input: &SceneInput<'_>) -> Option<String> {
@@ -200,21 +200,21 @@ fn most_important_note(input: &SceneInput<'_>) -> Option<String> {
 }
 
 fn note_on_last_step(input: &SceneInput<'_>) -> Option<String> {
-    let step = input.run.last_step()?;
+    let step = input.run.with_steps().last_step()?;
     if step.starts_election_on_preemption() {
         return Some(RETRY_AT_ONCE_NOTE.to_owned());
     }
     if step.rejects_p2a_of_unadopted_ballot() {
         return Some(MISSED_P1A_NOTE.to_owned());
     }
-    let steps = input.run.past_steps_newest_first().map(|(_, step)| step);
+    let steps = input.run.with_steps().past_steps_newest_first().map(|(_, step)| step);
     let view = &input.view.with_colored_command_names();
     let notes = [takeover_note(view, step), loss_note(steps), reproposal_note(view, step)];
     notes.into_iter().flatten().reduce(|text, next| format!("{text} {next}"))
 }
 
 fn caption_and_last_step(history: &RunHistory<'_>, step: Option<&Step>) -> Vec<StatusLine> {
-    let caption = history.run.caption().map(|text| StatusLine::new(Caption, text));
+    let caption = history.run.with_steps().caption().map(|text| StatusLine::new(Caption, text));
     chain(caption, step.and_then(|step| last_step_line(history, step))).collect()
 }
 

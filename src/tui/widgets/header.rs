@@ -164,7 +164,8 @@ fn cut_out_of_bar(mut warnings: Vec<Span<'static>>) -> Line<'static> {
 }
 
 fn format_step_position(history: &RunHistory<'_>) -> String {
-    let (step, last) = (history.run.step_number(), history.run.length_including_steps_ahead());
+    let (step, last) =
+        (history.run.step_number(), history.run.with_steps().length_including_steps_ahead());
     let time = history.now.map(|now| format!("{:.2} s  ", now.as_secs_f64())).unwrap_or_default();
     if step == last { format!("{time}step {step}") } else { format!("{time}step {step} of {last}") }
 }

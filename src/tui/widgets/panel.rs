@@ -201,7 +201,7 @@ fn clamp_scroll_and_select_steps(
     scroll: &mut isize,
 ) -> RangeInclusive<u32> {
     let (rows, step_count) =
-        (i64::from(rows), i64::from(history.run.length_including_steps_ahead()));
+        (i64::from(rows), i64::from(history.run.with_steps().length_including_steps_ahead()));
     let clamp = |last_listed: i64| last_listed.clamp(rows.min(step_count), step_count);
     let last_listed_unscrolled = clamp(i64::from(history.run.step_number()) + rows / 4);
     let last_listed = clamp(last_listed_unscrolled + *scroll as i64);
@@ -246,9 +246,11 @@ fn step_summary_lines(
     }
     let view = &history.view.with_colored_command_names();
     let current = history.run.step_number();
-    let steps = numbers.filter_map(|number| Some((number, history.run.step_at(number)?)));
+    let steps =
+        numbers.filter_map(|number| Some((number, history.run.with_steps().step_at(number)?)));
     let lines = steps.map(|(number, step)| {
-        let mut line = Line::from_iter([step_number_span(history.run, number), Span::raw(" ")]);
+        let mut line =
+            Line::from_iter([step_number_span(history.run.with_steps(), number), Span::raw(" ")]);
         let mut messages = step.sent_messages().chain(step.action.envelope());
         if let Some(rejection) =
             messages.find_map(|envelope| history.rejection(envelope, Some(step)))
@@ -274,7 +276,7 @@ const MAX_VALUES_PER_LINE: usize = 8;
 const CONTINUATION_INDENT: usize = 4;
 
 fn executed_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
-    let step = history.run.last_step();
+    let step = history.run.with_steps().last_step();
     let code = step.map_or_else(Vec::new, |step| {
         executed_lines(&history.view.with_colored_command_names(), step)
     });
@@ -375,7 +377,11 @@ pub(super) fn process_state_lines(
     width: u16,
 ) -> Vec<Line<'static>> {
     let (world, view) = (history.world(), history.view.with_colored_command_names());
-    let actor = history.run.last_action().and_then(|action| action.involved_processes().next());
+    let actor = history
+        .run
+        .with_steps()
+        .last_action()
+        .and_then(|action| action.involved_processes().next());
     let inspected = inspected.filter(|process| world.cluster().contains(*process));
     let process = inspected.or(actor).unwrap_or(LeaderId(0).into());
     let wrap = |text: &str| wrap_with_hanging_indent(text, width, "  ");
@@ -453,7 +459,7 @@ const MAX_STACKED_PLOT_ROWS: u16 = 10;
 /// Returns the costs of the newest commands and elections, for a panel of `height` rows.
 pub(super) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Line<'static>> {
     let max_entries = usize::from(height / 5).max(MIN_LISTED_COSTS);
-    let costs = history.run.costs();
+    let costs = history.run.with_steps().costs();
     let row = |name: String, style: Style, cost: &MessageCost| {
         let delays = match (cost.message_delays_to_complete, cost.election_delays) {
             (None, _) => "-".to_owned(),

@@ -426,14 +426,14 @@ impl Simulation {
         Ok(())
     }
 
-    /// Applies `action` at `time`, or now if that is later.
+    /// Applies `action` at `time`, or now if that is later, and returns its events.
     ///
     /// # Errors
     ///
     /// Returns [`NotEnabled`] if `action` is not enabled. The run is then unchanged.
-    pub fn apply_at(&mut self, time: Duration, action: &Action) -> Result<(), NotEnabled> {
+    pub fn apply_at(&mut self, time: Duration, action: &Action) -> Result<Vec<Event>, NotEnabled> {
         let events = self.state.apply(action)?;
         self.clock.observe(time, action, &events, &self.state.world);
-        Ok(())
+        Ok(events)
     }
 }

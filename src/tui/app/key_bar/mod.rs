@@ -26,9 +26,10 @@ pub(crate) fn session_key_hints(session: &Session, workspace: &Workspace) -> Vec
         Mode::FreePlay(play) => free_play_hints(play),
         Mode::Guided(guide) => lesson_hints(guide, input),
     };
-    if counterexample_to_suggest(workspace).is_none() {
-        hints.retain(|hint| hint.command != AppCommand::Counterexample);
-    }
+    // Looking for a counterexample would record a plot's steps, so only its own key does that.
+    hints.retain(|hint| {
+        hint.command != AppCommand::Counterexample || counterexample_to_suggest(workspace).is_some()
+    });
     let quit = KeyHint::labeled(AppCommand::Quit, quit_label(workspace));
     hints.extend([KeyHint::new(Menu::Help), quit]);
     let is_next_undeliverable =

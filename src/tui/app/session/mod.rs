@@ -27,7 +27,7 @@ use crate::engine::syntax::{FieldError, FileError, Scenario};
 use crate::engine::timeline::{RunTree, run_from_scenario_until_error, scenario_from_run};
 use crate::engine::wording::join_with_and;
 use crate::lesson::format::Lesson;
-use crate::lesson::{LessonFrame, LessonProgress, frames_for_page, lesson_frames};
+use crate::lesson::{LessonFrame, LessonProgress, ShownRun, frames_for_page, lesson_frames};
 use crate::tui::scene::SceneInput;
 use free_play::{AutoplaySpeed, FreePlay, experiment, navigation};
 use guide::{AfterLastFrame, Guide, earlier_work_label, position_label};
@@ -203,7 +203,8 @@ impl Session {
     /// Returns a new experiment on the page that is on screen, or `None` in free play.
     pub(super) fn fork(&self) -> Option<Self> {
         let guide = self.guide()?;
-        let mut fork = Self::from(experiment::from_lesson_frame(guide.frame(), guide.run()));
+        let mut fork =
+            Self::from(experiment::from_lesson_frame(guide.frame(), guide.run().with_steps()));
         fork.selector.set_choosing_by_hand(self.selector.is_choosing_by_hand());
         Some(fork)
     }
@@ -250,7 +251,9 @@ impl Session {
     pub(super) fn read_as_free_play<T>(&self, read: impl FnOnce(&FreePlay) -> T) -> T {
         match &self.mode {
             Mode::FreePlay(play) => read(play),
-            Mode::Guided(guide) => read(&experiment::from_lesson_frame(guide.frame(), guide.run())),
+            Mode::Guided(guide) => {
+                read(&experiment::from_lesson_frame(guide.frame(), guide.run().with_steps()))
+            }
         }
     }
 
@@ -267,9 +270,9 @@ impl Session {
     }
 
     /// Returns the run that is on screen.
-    pub fn run(&self) -> &RunTree {
+    pub fn run(&self) -> ShownRun<'_> {
         match &self.mode {
-            Mode::FreePlay(play) => play.run(),
+            Mode::FreePlay(play) => play.run().into(),
             Mode::Guided(guide) => guide.run(),
         }
     }
@@ -353,7 +356,7 @@ impl Session {
             Mode::FreePlay(play) => play.title(),
             Mode::Guided(guide) => &guide.frame().page_spec().title,
         };
-        scenario_from_run(self.run(), title)
+        scenario_from_run(self.run().with_steps(), title)
     }
 
     pub(super) fn revision(&self) -> Revision {
@@ -420,7 +423,9 @@ impl Session {
                 Some(message_with_digit(&self.scene_input(), digit)?)
             }
             Move::Step | Move::Confirm | Move::ClickerNext => selected.cloned(),
-            Move::Forward if self.run().steps_ahead() == 0 => selected.cloned(),
+            Move::Forward => {
+                selected.filter(|_| self.run().with_steps().steps_ahead() == 0).cloned()
+            }
             _ => None,
         })
     }

@@ -164,7 +164,8 @@ fn sequence_diagram_as_sentences(history: &RunHistory<'_>, first_step: u32) -> V
     let names = processes.map(|process| format!("{} {process}", role_name(process)));
     let mut sentences = vec![format!("A sequence diagram of {}", join_with_and(names))];
 
-    let steps = (first_step..=run.step_number()).filter_map(|number| run.step_at(number));
+    let steps =
+        (first_step..=run.step_number()).filter_map(|number| run.with_steps().step_at(number));
     let deliveries = steps.filter_map(|step| match &step.action {
         Action::Deliver(envelope) if view.shows_message(envelope) => {
             let remark = match history.rejection(envelope, Some(step)) {

@@ -66,7 +66,7 @@ fn page_entries<'a>(
     let history = lifelines.history;
     let last = history.run.step_number();
     let first_step = first_step.max(last.saturating_sub(MAX_STEPS));
-    let steps = (first_step..=last).filter_map(|number| history.run.step_at(number));
+    let steps = (first_step..=last).filter_map(|number| history.run.with_steps().step_at(number));
     let is_shown = |step: &&Step| {
         let message = step.action.envelope();
         message.is_none_or(|message| history.view.shows_message(message))
@@ -131,7 +131,7 @@ fn continues_fan(lifelines: &Lifelines<'_>, entry: &DiagramEntry<'_>, step: &Ste
 /// Returns the messages in flight, with one entry for equal messages in a row. If that makes more
 /// than `max_entries`, the last entry takes all the rest.
 fn in_flight_entries<'a>(history: &RunHistory<'a>, max_entries: usize) -> Vec<DiagramEntry<'a>> {
-    let envelopes: Vec<_> = displayed_messages(history.run, history.view).collect();
+    let envelopes: Vec<_> = displayed_messages(history.run.with_steps(), history.view).collect();
     let groups = envelopes.chunk_by(|first, second| first.message == second.message);
     let mut groups: Vec<_> = groups.map(Vec::from).collect();
     if groups.len() > max_entries {

@@ -32,7 +32,7 @@ fn saved_experiment(play: &FreePlay, start: u32) -> SavedExperiment {
         origin: play.origin().frame().map(|frame| SavedFrame {
             lesson: frame.lesson.id.clone(),
             page: frame.page_spec().title.to_string(),
-            step: frame.shown_run().step_number(),
+            step: frame.shown_step_number(),
             first_step_of_page: frame.first_step_of_page,
             uses_sandbox_layout: !play.origin().keeps_page_layout(),
         }),
@@ -75,7 +75,7 @@ fn find_page_origin(
     let lesson = library.find_lesson(&saved.lesson)?;
     let index = lesson.pages.iter().position(|page| page.title.as_str() == saved.page)?;
     let frames = frames_for_page(lesson, index + 1).ok()?;
-    let is_at_saved_step = |frame: &&LessonFrame| frame.shown_run().step_number() == saved.step;
+    let is_at_saved_step = |frame: &&LessonFrame| frame.shown_step_number() == saved.step;
     let mut frame = Box::new(frames.iter().find(is_at_saved_step).or(frames.last())?.clone());
     frame.first_step_of_page = saved.first_step_of_page.clamp(1, start + 1);
     Some(Origin::Page {

@@ -4,10 +4,9 @@
 //! A lesson is a list of [frames](crate::lesson::LessonFrame), one per key press. The [`Guide`]
 //! knows which frame is on screen. `StudentWork` holds what is saved: the answers and the steps in
 //! tasks. Three other types last only while one frame is on screen: the `ChoiceState` in a
-//! question, the `OpenTask`, and the `Playback` of a plot.
+//! question, the `OpenTask`, and the `PlottedRun` of a plot.
 
 mod choice;
-mod playback;
 mod state;
 mod student_work;
 mod task;

@@ -9,20 +9,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::choice::{ChoiceState, quiz_choices, revealed_choice};
-use super::playback::Playback;
 use super::student_work::StudentWork;
 use super::task::OpenTask;
 use crate::engine::sim::Action;
-use crate::engine::timeline::RunTree;
 use crate::lesson::format::Lesson;
-use crate::lesson::{FrameKind, Help, LessonFrame, LessonProgress};
+use crate::lesson::{FrameKind, Help, LessonFrame, LessonProgress, PlottedRun, ShownRun};
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Menu, Move};
 use crate::tui::scene::{SceneInput, ScreenKind};
 
 /// The lesson and frame that supply a session's text and decide its next step.
 ///
-/// `choice_state`, `task` and `playback` (a plot's animation) belong to the current frame.
+/// `choice_state`, `task` and `plot` belong to the current frame.
 /// `go_to_frame` is the only way to change frames, and it resets all three.
 pub struct Guide {
     work: StudentWork,
@@ -36,7 +34,7 @@ pub struct Guide {
     wrong_picks: BTreeSet<usize>,
     choice_state: ChoiceState,
     task: Option<OpenTask>,
-    playback: Option<Playback>,
+    plot: Option<PlottedRun>,
 }
 
 /// What follows the last frame.
@@ -62,7 +60,7 @@ impl Guide {
             wrong_picks: BTreeSet::new(),
             choice_state: ChoiceState::Untouched,
             task: None,
-            playback: None,
+            plot: None,
         };
         guide.go_to_frame(0);
         guide
@@ -92,10 +90,10 @@ impl Guide {
     }
 
     /// Returns the run to show. In a task, it includes the student's steps.
-    pub(crate) fn run(&self) -> &RunTree {
-        match &self.playback {
-            Some(playback) => playback.run(),
-            None => self.work.run_for_frame(self.frame_index),
+    pub(crate) fn run(&self) -> ShownRun<'_> {
+        match &self.plot {
+            Some(plot) => ShownRun::Plotted(plot),
+            None => ShownRun::Recorded(self.work.run_for_frame(self.frame_index)),
         }
     }
 
@@ -131,7 +129,8 @@ impl Guide {
 
     /// Returns `true` if [`Self::tick`] has anything to advance.
     pub(crate) fn changes_without_input(&self) -> bool {
-        self.playback.is_some() || self.task.as_ref().is_some_and(OpenTask::is_searching)
+        self.plot.as_ref().is_some_and(PlottedRun::is_playing)
+            || self.task.as_ref().is_some_and(OpenTask::is_searching)
     }
 
     /// Advances the search that checks whether the task is still solvable, and a plot's animation.
@@ -139,10 +138,9 @@ impl Guide {
         if let Some(task) = &mut self.task {
             task.advance_search(&mut self.work);
         }
-        if let Some(playback) = &mut self.playback {
-            playback.advance(elapsed);
+        if let Some(plot) = &mut self.plot {
+            plot.advance(elapsed);
         }
-        self.playback.take_if(|playback| playback.is_over());
     }
 }
 
@@ -267,7 +265,9 @@ impl Guide {
         movement: Move,
         animates_plots: bool,
     ) -> Result<Option<String>, InputError> {
-        self.playback = None;
+        if let Some(plot) = &mut self.plot {
+            plot.skip_to_end();
+        }
         let next_frame = self.frame_index + 1;
         let rewind = match movement {
             Move::ClickerNext if self.task.is_some() => self.change_task(OpenTask::go_on)?,
@@ -277,8 +277,11 @@ impl Guide {
                 None
             }
         };
-        if animates_plots && self.frame_index == next_frame {
-            self.playback = self.frame().timed_part.as_deref().and_then(Playback::start);
+        if animates_plots
+            && self.frame_index == next_frame
+            && let Some(plot) = &mut self.plot
+        {
+            plot.start_playing();
         }
         Ok(rewind.map(|rewind| rewind.to_string()))
     }
@@ -327,7 +330,7 @@ impl Guide {
         }
         self.choice_state = ChoiceState::Untouched;
         self.task = OpenTask::on_frame(&self.work, self.frame_index);
-        self.playback = None;
+        self.plot = self.frame().timed_part.as_ref().map(PlottedRun::at_end_of);
     }
 
     fn advance_to(&mut self, index: usize) -> Result<(), InputError> {

@@ -150,14 +150,14 @@ impl StudentWork {
             .unwrap_or(&self.frames[index])
     }
 
-    /// Returns the run to show on frame `index`. In a task, it includes the student's steps.
+    /// Returns the [run](LessonFrame::run) of frame `index`. In a task, it includes the student's steps.
     pub(super) fn run_for_frame(&self, index: usize) -> &RunTree {
-        self.attempts.get(&index).unwrap_or_else(|| self.frame(index).shown_run())
+        self.attempts.get(&index).unwrap_or_else(|| &self.frame(index).run)
     }
 
     /// Returns `true` if the student has taken steps in the task on frame `index`.
     pub(super) fn has_steps_in_task(&self, index: usize) -> bool {
-        self.run_for_frame(index).step_number() > self.frame(index).shown_run().step_number()
+        self.run_for_frame(index).step_number() > self.frame(index).run.step_number()
     }
 
     /// Records an answer to the question on frame `index`. Only the first answer counts.

@@ -49,7 +49,7 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
         },
         FrameKind::Task(task) => TextPanel {
             deliveries_left: task
-                .deliveries_left(guide.run())
+                .deliveries_left(guide.run().with_steps())
                 .map(|count| format_count(count, "delivery left", "deliveries left")),
             explanation: mistake_or_hint(guide),
             grade: guide.mistake().map(|_| Grade::Mistake),
