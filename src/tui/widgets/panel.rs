@@ -444,7 +444,7 @@ fn invariant_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
     lines
 }
 
-/// The virtual time that the plot and the measurements cover.
+/// The virtual time that the measurements cover, and the plot too if it is wide enough.
 const PLOTTED_DURATION: Duration = Duration::from_secs(20);
 /// Minimum width for showing the measurements beside the plot.
 const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
@@ -511,7 +511,7 @@ impl Widget for TimedRunMetrics<'_> {
         };
         let [plot, table] = layout.areas(area);
         let [plot] = Layout::vertical([Constraint::Max(MAX_PLOT_ROWS)]).areas(plot);
-        self.plot().render(plot, buf);
+        self.plot(plot.width).render(plot, buf);
         for ((name, value), row) in measurements.into_iter().zip(table.rows()) {
             name.render(row, buf);
             value.into_right_aligned_line().render(row, buf);
@@ -529,7 +529,7 @@ impl<'a> TimedRunMetrics<'a> {
     pub(super) fn draw_compact(&self, area: Rect, buf: &mut Buffer) {
         let [plot, summary] =
             Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
-        self.plot().render(plot, buf);
+        self.plot(plot.width).render(plot, buf);
         self.summary_line(summary.width).render(summary, buf);
     }
 
@@ -539,17 +539,17 @@ impl<'a> TimedRunMetrics<'a> {
         rows.map(|(name, value)| Line::from(format!("{name}: {value}"))).collect()
     }
 
-    fn time_range(&self) -> Range<Duration> {
-        let start = self.now.saturating_sub(PLOTTED_DURATION);
-        start..start + PLOTTED_DURATION
+    fn time_range(&self, duration: Duration) -> Range<Duration> {
+        let start = self.now.saturating_sub(duration);
+        start..start + duration
     }
 
-    fn plot(&self) -> ThroughputPlot<'a> {
+    fn plot(&self, width: u16) -> ThroughputPlot<'a> {
         ThroughputPlot {
             clock: self.clock,
             quantity: PlotQuantity::Throughput,
             now: self.now,
-            time_range: self.time_range(),
+            time_range: self.time_range(ThroughputPlot::max_duration(width).min(PLOTTED_DURATION)),
         }
     }
 
@@ -557,7 +557,7 @@ impl<'a> TimedRunMetrics<'a> {
         // An interval excludes its end, where the current step is. At 0 s it stays empty, because a
         // rate over a nanosecond would be absurd.
         let end = if self.now.is_zero() { self.now } else { self.now + Duration::from_nanos(1) };
-        self.clock.measure(self.time_range().start..end)
+        self.clock.measure(self.time_range(PLOTTED_DURATION).start..end)
     }
 
     fn summary_line(&self, width: u16) -> Line<'static> {

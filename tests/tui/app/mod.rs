@@ -18,6 +18,7 @@ mod message_digits;
 mod model_checker;
 mod mouse;
 mod options_menu;
+mod plots;
 mod preemption;
 mod promised_effects;
 mod rival_commands;

@@ -4,7 +4,7 @@
 //! Commands per second
 //!    2 ┤   █                    the scale, and the bars
 //!      │████     ████
-//!    0 ┼────✗──────────────     the time axis, with a mark for each event
+//!    0 ┼────✗──┬5 s────────     the time axis, with ticks and a mark for each event
 //!   0 s ▴    ▴                  the elections
 //!           3 s: L1 crashes     the labels of the events
 //! ```
@@ -13,7 +13,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Constraint, Layout, Offset, Rect};
+use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Sparkline, Widget};
@@ -32,6 +32,9 @@ const MIN_HEIGHT_WITHOUT_LABELS: u16 = 4;
 /// In a shorter plot, elections are marked on the time axis.
 const MIN_HEIGHT_FOR_ELECTION_ROW: u16 = 8;
 const MIN_WIDTH_FOR_LEGEND: u16 = 50;
+/// The possible seconds between two ticks of the time axis.
+const TICK_INTERVALS: [u64; 9] = [1, 2, 5, 10, 20, 60, 120, 300, 1200];
+const MIN_COLUMNS_PER_TICK: u16 = 10;
 /// The number of bar heights that one row can show, from `▁` to `█`.
 const LEVELS_PER_ROW: u16 = 8;
 
@@ -48,7 +51,7 @@ pub(crate) struct ThroughputPlot<'a> {
 /// The text below the axis for one event.
 struct EventLabel {
     text: String,
-    /// Its place, within the rows of labels.
+    /// Its place, within the rows of labels. They count upward, so that a stack reads in order.
     area: Rect,
 }
 
@@ -82,14 +85,22 @@ impl Widget for ThroughputPlot<'_> {
         Line::styled(seconds, DIM).right_aligned().render(start, buf);
         let elections = if election_row_height > 0 { elections } else { axis };
         self.draw_marks(axis, elections, buf);
+        self.draw_ticks(axis, buf);
         for EventLabel { text, area } in labels {
-            let area = area + Offset::new(label_area.x.into(), label_area.y.into());
+            let y = label_area.bottom().saturating_sub(area.bottom());
+            let area = Rect { x: label_area.x + area.x, y, ..area };
             Line::from(text).render(area.intersection(label_area), buf);
         }
     }
 }
 
 impl ThroughputPlot<'_> {
+    /// Returns the longest time that a plot of `width` columns can show with a bar for each second.
+    /// A bar that averages two seconds would hide a short outage.
+    pub(crate) fn max_duration(width: u16) -> Duration {
+        Duration::from_secs(width.saturating_sub(SCALE_WIDTH).max(1).into())
+    }
+
     fn draw_title(&self, area: Rect, buf: &mut Buffer) {
         let titles = match self.quantity {
             PlotQuantity::Throughput => {
@@ -157,8 +168,37 @@ impl ThroughputPlot<'_> {
         }
     }
 
-    /// Places the events' labels in `row_count` rows of `width` columns. A label goes below its
-    /// mark, in the first row that has room. If room runs out, older events get no label.
+    /// Writes round times on the `axis`, where the marks have left room. A mark may stand for a tick.
+    fn draw_ticks(&self, axis: Rect, buf: &mut Buffer) {
+        let Range { start, end } = self.time_range;
+        let is_wide_enough = |&seconds: &u64| {
+            self.column_of(start + Duration::from_secs(seconds), axis.width) >= MIN_COLUMNS_PER_TICK
+        };
+        let Some(interval) = TICK_INTERVALS.into_iter().find(is_wide_enough) else {
+            return;
+        };
+        let is_free = |area: Rect, buf: &Buffer| {
+            area.positions().all(|cell| axis.contains(cell) && buf[cell].symbol() == "─")
+        };
+        let seconds = start.as_secs() + 1..=end.as_secs();
+        for second in seconds.filter(|second| second.is_multiple_of(interval)) {
+            let x = axis.x + self.column_of(Duration::from_secs(second), axis.width);
+            // Without the dash, the time would seem to belong to a mark right after it.
+            let text = format!("{second} s─");
+            let tick = Rect::new(x, axis.y, 1, 1);
+            let text_area = Rect::new(x + 1, axis.y, display_width(&text), 1);
+            if !is_free(text_area, buf) {
+                continue;
+            }
+            Span::styled(text, DIM).render(text_area, buf);
+            if is_free(tick, buf) {
+                Span::styled("┬", DIM).render(tick, buf);
+            }
+        }
+    }
+
+    /// Places the events' labels below their marks, in `row_count` rows of `width` columns. If room
+    /// runs out, older events get no label. The newest goes in the bottom row.
     fn place_labels(&self, width: u16, row_count: u16) -> Vec<EventLabel> {
         let marks = self.clock.metrics().marks_since(self.time_range.start);
         let events = marks.filter_map(|(time, mark)| Some((time, describe_mark(mark)?)));
