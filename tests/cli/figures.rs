@@ -143,7 +143,12 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
 #[test]
 fn plot_marks_a_reconfiguration() {
     let directory = tempfile::tempdir().unwrap();
-    let arguments = ["export", "costs/6", "--step", "2", "--format", "text"];
+    let lesson = r#"Lesson(format: 1, id: "swap", title: "S", pages: [Page(title: "T", timed: (
+        cluster: (acceptors: 5),
+        parts: [(say: "S", timetable: ["at 4s: submit C0 Reconfigure A0 A1 A2", "at 6s"])],
+    ))])"#;
+    std::fs::write(directory.path().join("swap.ron"), lesson).unwrap();
+    let arguments = ["export", "swap.ron", "--format", "text"];
     let figure = paxoscope(directory.path(), &arguments).out;
     assert!(figure.contains("4 s: reconfigure to 3 acceptors"), "{figure}");
 }

@@ -220,7 +220,8 @@ fn no_deliverable_message_is_a_dot_when_a_question_or_a_task_opens() {
 fn count_of_deliveries_is_shown_once_after_a_mistake() {
     for (width, height) in [(80, 24), (100, 30), (120, 36)] {
         let mut tui = Tui::lesson(&lesson("costs"));
-        let screen = tui.resize(width, height).enter("j", "8").press("4").shows("MISTAKE").text();
-        assert_eq!(screen.matches("4 deliveries left").count(), 1, "{screen}");
+        let screen =
+            tui.resize(width, height).enter("j", "10").press("1 2").shows("MISTAKE").text();
+        assert_eq!(screen.matches("3 deliveries left").count(), 1, "{screen}");
     }
 }
