@@ -1,27 +1,24 @@
 //! A seeded random number generator: `SplitMix64` (Steele, Lea and Flood, 2014).
 //!
-//! It is implemented here because a seed must produce the same run in every version of Paxoscope,
-//! and a library may change its output between releases.
+//! A seed must produce the same run in every version of Paxoscope. So only the raw bits come from a
+//! library, whose way of picking from a range may change between releases.
+
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 
 /// A deterministic random number generator. Not suitable for cryptography.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Rng {
-    state: u64,
-}
+pub struct Rng(SplitMix64);
 
 impl Rng {
     /// Creates a generator from `seed`.
-    pub const fn new(seed: u64) -> Self {
-        Self { state: seed }
+    pub fn new(seed: u64) -> Self {
+        Self(SplitMix64::seed_from_u64(seed))
     }
 
     /// Returns the next 64 random bits.
     pub fn next_u64(&mut self) -> u64 {
-        self.state = self.state.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mut mixed = self.state;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-        mixed ^ (mixed >> 31)
+        self.0.next_u64()
     }
 
     /// Returns a number in `0..bound`, or 0 if `bound` is 0.

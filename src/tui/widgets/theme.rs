@@ -4,6 +4,8 @@
 //! are unreadable on either a light or a dark background. Every color here is readable on both,
 //! and no state is conveyed by color alone. A *fill* is a style with a colored background.
 
+use anstyle::RgbColor;
+use anstyle_lossy::{palette, xterm_to_rgb};
 use itertools::Itertools;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier, Style};
@@ -163,15 +165,11 @@ pub(super) const fn reversed_keeping_fill(style: Style) -> Style {
 ///
 /// Returns `None` for the terminal's default color and its 16 themeable ones.
 pub fn color_to_rgb(color: Color) -> Option<[u8; 3]> {
-    const CUBE_LEVELS: [u8; 6] = [0, 95, 135, 175, 215, 255];
-    match color {
-        Color::Indexed(index @ 16..=231) => {
-            let cube = usize::from(index - 16);
-            Some([cube / 36, cube / 6 % 6, cube % 6].map(|level| CUBE_LEVELS[level]))
-        }
-        Color::Indexed(index @ 232..) => Some([8 + 10 * (index - 232); 3]),
-        _ => None,
-    }
+    let Color::Indexed(index @ 16..) = color else {
+        return None;
+    };
+    let RgbColor(red, green, blue) = xterm_to_rgb(index.into(), palette::DEFAULT);
+    Some([red, green, blue])
 }
 
 /// Restrictions on the colors and characters of the screen.

@@ -3,8 +3,8 @@
 //! The query may be a whole question, and its last word is often unfinished. A query word matches
 //! the words that have the same stem. An unfinished word also matches as a prefix, but more weakly.
 
+use frostem::{Algorithm, Stemmer};
 use itertools::Itertools;
-use rust_stemmers::{Algorithm, Stemmer};
 
 use crate::engine::protocol::Ballot;
 
@@ -192,7 +192,7 @@ fn stem_of(word: &str) -> String {
     if word.starts_with("commander") {
         return "commander".to_owned();
     }
-    Stemmer::create(Algorithm::English).stem(word).into_owned()
+    Stemmer::new(Algorithm::English).stem(word).into_owned()
 }
 
 fn is_word_char(char: char) -> bool {
