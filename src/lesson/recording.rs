@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use itertools::chain;
 
-use super::format::{escape_markdown, strip_markdown};
+use super::format::escape_markdown;
 use crate::engine::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
 use crate::engine::sim::{Action, Step};
 use crate::engine::syntax::{format_cluster_and_options, format_steps};
@@ -53,7 +53,7 @@ impl Recording<'_> {
     /// last step of the current branch. Timestamps are dropped. With hundreds of captions, or
     /// dozens late in a very long run, the lesson exceeds the size limits.
     pub fn to_lesson_source(&self) -> String {
-        let (id, title) = (self.id, strip_markdown(self.title));
+        let (id, title) = (self.id, escape_markdown(self.title));
         let mut text =
             format!("{HEADER}Lesson(\n    format: 1,\n    id: {id:?},\n    title: {title:?},\n");
         text += &format!("    {},\n", format_cluster_and_options(self.run.setup()));
@@ -117,7 +117,7 @@ impl Recording<'_> {
         let say = caption.unwrap_or_default();
         let mut page = |name: &str, say: &str, more_fields: Vec<String>| {
             let say = escape_markdown(say);
-            let title = unique_title(&strip_markdown(name), titles);
+            let title = escape_markdown(&unique_title(name, titles));
             let fields = [format!("title: {title:?}"), format!("say: {say:?}")];
             format_page_struct(fields.into_iter().chain(more_fields))
         };

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use super::compile::CompiledPage;
-use super::format::{LessonText, TaskSpec};
+use super::format::{MarkdownText, TaskSpec};
 use super::task_rules::{ActionNotAllowed, new_goal_search};
 use crate::engine::checker::{BreadthFirstSearch, Budget, SearchOutcome};
 use crate::engine::narration::{ViewOptions, describe_upcoming_action};
@@ -45,7 +45,7 @@ impl Task {
         Self {
             spec: Box::new(spec.clone()),
             solution: compiled.after_actions.actions().split_off(steps_before_task),
-            hints: spec.hints.iter().map(LessonText::to_string).collect(),
+            hints: spec.hints.iter().map(MarkdownText::to_string).collect(),
             start: compiled.after_setup.current_node_id(),
             hidden_messages,
         }

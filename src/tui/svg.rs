@@ -252,12 +252,14 @@ fn text_element(cells: &[Cell], area: SpanBounds, color: &str) -> String {
     let length = trimmed.width() as u32 * CELL_WIDTH;
     let is_bold = cells[0].modifier.contains(Modifier::BOLD);
     let bold = if is_bold { " font-weight=\"bold\"" } else { "" };
+    let is_italic = cells[0].modifier.contains(Modifier::ITALIC);
+    let italic = if is_italic { " font-style=\"italic\"" } else { "" };
     let is_underlined = cells[0].modifier.contains(Modifier::UNDERLINED);
     let underline = if is_underlined { " text-decoration=\"underline\"" } else { "" };
     // Some viewers collapse consecutive spaces.
     let content = escape_xml(trimmed).replace(' ', "\u{a0}");
     format!(
-        "<text x=\"{x}\" y=\"{y}\" fill=\"{color}\"{bold}{underline} textLength=\"{length}\" \
+        "<text x=\"{x}\" y=\"{y}\" fill=\"{color}\"{bold}{italic}{underline} textLength=\"{length}\" \
          lengthAdjust=\"spacingAndGlyphs\">{content}</text>\n"
     )
 }

@@ -59,7 +59,7 @@ fn captions_keep_their_order_when_the_run_is_reopened_and_captioned_again() {
     tui.press("q space home").enter("C", "One");
     tui.press("c L 0").enter("C", "Four");
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
-    let texts: Vec<_> = lesson.pages.iter().map(|page| page.say.as_str()).collect();
+    let texts: Vec<_> = lesson.pages.iter().map(|page| &*page.say).collect();
     assert_eq!(texts, ["One", "Two", "Three", "Four"]);
 }
 
@@ -78,7 +78,7 @@ fn caption_that_is_too_long_for_its_page_is_kept_with_a_warning() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.enter("C", &typed);
     let output = make_lesson(tempdir().unwrap().path(), &tui.saved());
-    assert_eq!(parse(&output).pages[0].say.as_str(), typed.trim());
+    assert_eq!(&*parse(&output).pages[0].say, typed.trim());
     assert!(output.err.contains("doesn't fit"), "{}", output.err);
 }
 
@@ -111,7 +111,7 @@ fn prediction_is_followed_by_the_lecturers_own_answer() {
     tui.press("v end left").enter("C", "A or B?");
     tui.press("space").enter("C", "It is A.");
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
-    let texts: Vec<_> = lesson.pages.iter().map(|page| page.say.as_str()).collect();
+    let texts: Vec<_> = lesson.pages.iter().map(|page| &*page.say).collect();
     assert_eq!(texts, ["A or B?", "It is A."]);
 }
 

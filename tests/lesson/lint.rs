@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paxoscope::engine::narration::pseudocode::LISTINGS;
-use paxoscope::engine::protocol::{Ballot, ProcessId, ProtocolOptions};
+use paxoscope::engine::protocol::{ProcessId, ProtocolOptions};
 use paxoscope::lesson::format::{Lesson, LessonTrack, strip_markdown};
 use paxoscope::lesson::{
     FrameKind, LessonFrame, LinkedCodeLine, QuizChoice, built_in_lessons, built_in_sources,
@@ -50,24 +50,6 @@ fn lessons_are_concise_and_their_tasks_are_not_trivial() {
         built_in_lessons().iter().filter(|lesson| lesson.track != Some(LessonTrack::Lecture));
     let problems: BTreeSet<String> = lessons.flat_map(lint).collect();
     assert!(problems.is_empty(), "{}", problems.into_iter().collect::<Vec<_>>().join("\n"));
-}
-
-/// The screen would color the `1.5` of "1.5 s" as a ballot, unless a no-break space follows it.
-#[test]
-fn no_duration_would_be_highlighted_as_a_ballot() {
-    for lesson in built_in_sources() {
-        let words: Vec<&str> = lesson.text.split([' ', '*']).collect();
-        for pair in words.windows(2) {
-            let is_seconds =
-                pair[1].split(|char: char| !char.is_alphanumeric()).next() == Some("s");
-            assert!(
-                !(is_seconds && pair[0].parse::<Ballot>().is_ok()),
-                "{}: join {} to its unit with \\u{{a0}}",
-                lesson.file,
-                pair[0]
-            );
-        }
-    }
 }
 
 /// Returns the page title and the choices of every question, in teaching order.

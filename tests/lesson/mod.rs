@@ -3,6 +3,7 @@
 mod faq;
 mod faq_rules;
 mod lint;
+mod markdown;
 mod rules_matter;
 mod slides;
 mod stages;

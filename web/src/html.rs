@@ -13,8 +13,9 @@ use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 use ratatui::widgets::Borders;
 
-const MODIFIER_CLASSES: [(Modifier, &str); 4] = [
+const MODIFIER_CLASSES: [(Modifier, &str); 5] = [
     (Modifier::BOLD, "bold"),
+    (Modifier::ITALIC, "italic"),
     (Modifier::DIM, "dim"),
     (Modifier::UNDERLINED, "underlined"),
     (Modifier::REVERSED, "reversed"),

@@ -13,7 +13,7 @@ use crate::cli::{file_io, load};
 use crate::engine::protocol::{OnDuplicateRequest, ProtocolOptions};
 use crate::engine::sim::{ActionKind, Notation};
 use crate::engine::wording::format_count;
-use crate::lesson::format::{PagePanel, Paragraph, SpanStyle, parse_markdown};
+use crate::lesson::format::{PagePanel, inline_markdown_to_html, join_markdown, markdown_to_html};
 use crate::lesson::{FrameKind, LessonFrame, Task, pseudocode_with_lesson_links};
 use crate::tui::app::Session;
 use crate::tui::scene::Scene;
@@ -99,7 +99,8 @@ body { max-width: 46em; margin: 2em auto; padding: 0 1em; font: 11pt/1.4 sans-se
 h2 { margin-top: 2em; break-after: avoid } h2 small { font-weight: normal }
 pre { font: 9pt/1.16 'DejaVu Sans Mono', Menlo, Consolas, monospace; break-inside: avoid; overflow-x: auto }
 blockquote { margin: 0; padding-left: 1em; border-left: 3px solid #888 }
-li { margin: .2em 0 }
+li, li p { margin: .2em 0 }
+pre code { font: inherit; white-space: pre-wrap }
 section { break-inside: avoid }
 @media print { body { margin: 0 auto; font-size: 10pt } h2 { margin-top: 1.2em } pre { font-size: 8pt } }";
 
@@ -150,7 +151,7 @@ fn headings_and_notes_html(
     if audience == Audience::Lecturer
         && let Some(notes) = first_frame.speaker_notes()
     {
-        html += &format!("<blockquote>{}</blockquote>\n", markdown_to_block_html(notes));
+        html += &format!("<blockquote>{}</blockquote>\n", markdown_to_html(notes));
     }
     html
 }
@@ -175,7 +176,7 @@ fn page_html(
         html.extend(heading.take());
         // The frame with an answer repeats the question, with which the previous text ends.
         if !last_text.ends_with(&frame.text) {
-            html += &markdown_to_block_html(&frame.text);
+            html += &markdown_to_html(&frame.text);
             last_text = &frame.text;
         }
         html.extend(frame.task().map(allowed_actions_html));
@@ -218,7 +219,7 @@ fn allowed_actions_html(task: &Task) -> String {
 
 /// Returns the hints of `task`, and the steps that lead to `solved`, the frame after it.
 fn hints_and_solution_html(task: &Task, solved: &LessonFrame) -> String {
-    let hints = task.hints.iter().map(|hint| markdown_to_block_html(&format!("**Hint:** {hint}")));
+    let hints = task.hints.iter().map(|hint| markdown_to_html(&join_markdown("**Hint:**", hint)));
     let steps = task.describe_steps(&solved.run, &solved.view);
     let steps = steps.iter().map(|text| format!("<li>{}</li>\n", encode_text(text))).join("");
     format!("{}<p><b>Solution:</b></p>\n<ol>\n{steps}</ol>\n", hints.format(""))
@@ -230,10 +231,10 @@ fn choice_list_html(frame: &LessonFrame) -> String {
     };
     let mut items = String::new();
     for choice in choices {
-        let text = markdown_to_inline_html(&choice.text);
+        let text = inline_markdown_to_html(&choice.text);
         items += &if matches!(frame.kind, FrameKind::Answer(_)) {
             let check_mark = if choice.is_correct { " ✓" } else { "" };
-            let feedback = markdown_to_inline_html(&choice.feedback);
+            let feedback = markdown_to_html(&choice.feedback);
             format!("<li><b>{text}</b>{check_mark} {feedback}</li>\n")
         } else {
             format!("<li>{text}</li>\n")
@@ -315,37 +316,5 @@ fn lesson_heading_html(first_frame: &LessonFrame) -> String {
         minutes => format!(" ({minutes} minutes)"),
     };
     let title = encode_text(&*lesson.title);
-    format!("<h1>{title}{minutes}</h1>\n{}\n", markdown_to_block_html(&lesson.about))
-}
-
-fn markdown_to_block_html(text: &str) -> String {
-    let lines = parse_markdown(text);
-    let mut html = String::new();
-    for block in lines.chunk_by(|line, next| line.is_list_item && next.is_list_item) {
-        if block[0].is_list_item {
-            let items: String =
-                block.iter().map(|line| format!("<li>{}</li>\n", spans_html(line))).collect();
-            html += &format!("<ul>\n{items}</ul>\n");
-        } else {
-            html += &format!("<p>{}</p>\n", spans_html(&block[0]));
-        }
-    }
-    html
-}
-
-fn markdown_to_inline_html(text: &str) -> String {
-    parse_markdown(text).iter().map(spans_html).collect::<Vec<_>>().join(" ")
-}
-
-fn spans_html(line: &Paragraph) -> String {
-    let mut html = String::new();
-    for span in &line.spans {
-        let text = encode_text(&span.text).into_owned();
-        html += &match span.style {
-            SpanStyle::Plain => text,
-            SpanStyle::Bold => format!("<b>{text}</b>"),
-            SpanStyle::Code => format!("<code>{text}</code>"),
-        };
-    }
-    html
+    format!("<h1>{title}{minutes}</h1>\n{}\n", markdown_to_html(&lesson.about))
 }

@@ -19,7 +19,7 @@ use crate::cli::storage;
 use crate::cli::terminal;
 use crate::engine::narration::describe_upcoming_action;
 use crate::engine::syntax::escape_unprintable;
-use crate::lesson::format::strip_markdown;
+use crate::lesson::format::{strip_inline_markdown, strip_markdown};
 use crate::lesson::{FrameKind, LessonFrame};
 use crate::tui::app::{App, Guide, Key, Session};
 use crate::tui::widgets::wrap_with_hanging_indent;
@@ -126,8 +126,8 @@ fn notes_text(guide: &Guide) -> String {
         parts.push(format!("Notes: {}", strip_markdown(notes)));
     }
     if let Some(question) = page.question() {
-        let answer = format!("Answer: {}\n{}", question.right.text, question.right.why);
-        parts.push(strip_markdown(&answer));
+        let answer = strip_inline_markdown(&question.right.text);
+        parts.push(format!("Answer: {answer}\n{}", strip_markdown(&question.right.why)));
     }
     if let Some(task) = frame.task() {
         parts.extend(task.hints.iter().map(|hint| format!("Hint: {}", strip_markdown(hint))));
@@ -150,12 +150,13 @@ fn describe_next_frame(frame: &LessonFrame, next: &LessonFrame) -> String {
             if next.page != frame.page {
                 return next.page_spec().title.to_string();
             }
-            let new_text = next.text.strip_prefix(&frame.text).unwrap_or(&next.text).trim();
+            let [text, next_text] = [frame, next].map(|frame| strip_markdown(&frame.text));
+            let new_text = next_text.strip_prefix(&text).unwrap_or(&next_text).trim();
             let is_one_step = next.run.step_number() == frame.run.step_number() + 1;
             match frame.first_action_toward(next).filter(|_| is_one_step) {
                 Some(action) => describe_upcoming_action(&frame.view, frame.run.world(), action),
                 None if new_text.is_empty() => "more of this page".to_owned(),
-                None => strip_markdown(new_text),
+                None => new_text.to_owned(),
             }
         }
     }

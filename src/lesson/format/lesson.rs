@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use super::page::{LessonText, Page, PageStart, QuestionSpec};
+use super::page::{LessonText, MarkdownText, Page, PageStart, QuestionSpec, deserialize_title};
 use crate::engine::narration::{ViewItem, ViewOptions};
 use crate::engine::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions};
 use crate::engine::sim::Setup;
@@ -45,10 +45,11 @@ pub struct Lesson {
     /// progress.
     pub id: String,
     /// The name shown on screen.
+    #[serde(deserialize_with = "deserialize_title")]
     pub title: LessonText,
     /// A one-sentence summary for the list of lessons.
     #[serde(default)]
-    pub about: LessonText,
+    pub about: MarkdownText,
     /// The section of the home screen that lists the lesson.
     pub track: Option<LessonTrack>,
     /// The estimated duration in minutes.

@@ -1,69 +1,125 @@
-//! The Markdown subset used in lessons: `**bold**`, `` `code` ``, paragraphs and `- ` lists.
+//! The Markdown of lessons: `CommonMark`, as far as a terminal can show it.
 //!
-//! This is deliberately not full Markdown. Lessons are full of `_`, `*`, `[…]` and `<…>` that must
-//! appear literally, and an unclosed delimiter should be reported as an error, not displayed.
+//! A page can show emphasis, code, lists and links. Anything else, such as a heading or HTML, is
+//! shown as it was typed, and is a [`MarkdownProblem`] for `paxoscope check`. The screen and the
+//! handouts both start from [`shown_events`], so they agree.
 
-const LIST_MARKER: &str = "- ";
-/// The characters that a backslash escapes. Between backticks, a backslash is ordinary text.
-const ESCAPABLE: [char; 5] = ['\\', '*', '`', '-', ' '];
+use std::ops::Range;
+
+use itertools::Itertools;
+use pulldown_cmark::{CodeBlockKind, CowStr, Event, LinkType, Options, Parser, Tag, TagEnd, html};
+
+use crate::engine::syntax::is_unprintable;
+
+const LINK_SCHEMES: [&str; 3] = ["https://", "http://", "mailto:"];
+/// A line that begins with a no-break space can't be a list or a quotation, as `>= 0.1` would be.
+const INLINE_PREFIX: &str = "\u{a0}";
 
 /// A run of text in a single style.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StyledSpan {
-    /// The text, without delimiters.
+    /// The text, without delimiters. A newline stands for a line break.
     pub text: String,
-    /// The style of the text.
-    pub style: SpanStyle,
+    /// Whether the text is strong or code.
+    pub is_bold: bool,
+    /// Whether the text is emphasized.
+    pub is_italic: bool,
 }
 
-/// An inline style. Styles do not nest.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum SpanStyle {
-    /// Ordinary text.
-    #[default]
-    Plain,
-    /// Text between double asterisks.
-    Bold,
-    /// Text between backticks.
-    Code,
-}
-
-/// A paragraph or a list item.
+/// A paragraph or a block of code.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Paragraph {
-    /// Whether the line started with `- `.
-    pub is_list_item: bool,
+    /// What precedes the first line: the indentation, and a list item's `- ` or `1. `. Further
+    /// lines are indented by its length.
+    pub marker: String,
     /// The text, split wherever the style changes.
     pub spans: Vec<StyledSpan>,
 }
 
-/// Parses `text`, in which each line is one paragraph or list item.
+/// Markdown that a page would not show as its author intended. It says what to write instead.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub(crate) enum MarkdownProblem {
+    #[error("a page can't show a heading; write `**Heading**`, or start a new page")]
+    Heading,
+    #[error(
+        "a page can't show a quotation; use quotation marks, or put a `>` sign between backticks"
+    )]
+    Quotation,
+    #[error("a page can't show a horizontal rule; start a new paragraph or page")]
+    Rule,
+    #[error("a page can't show a table; use a list, or align it between two lines of ```")]
+    Table,
+    #[error("a page can't show an image; link to it, as in `[figure](https://example.org/a.png)`")]
+    Image,
+    #[error("a page can't show HTML; use Markdown, or put the text between backticks")]
+    Html,
+    #[error("a link needs a full address, such as https://example.org; put code between backticks")]
+    Link,
+    #[error("a `*` within a word starts emphasis; put a formula between backticks")]
+    StarInWord,
+    #[error(
+        "this list is read as part of the line above; indent it like the other lines of the text"
+    )]
+    IndentedList,
+    #[error("a backtick is never closed; write code as in `slot_in`")]
+    UnclosedBacktick,
+    #[error(
+        "`**` is never closed; write `**bold**`, with any space or punctuation outside the stars"
+    )]
+    UnclosedBold,
+}
+
+/// Parses `text` into what the screen shows of it.
 pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
-    let parse_line = |line: &str| {
-        let item = line.strip_prefix(LIST_MARKER);
-        let (spans, _) = parse_spans_and_final_style(item.unwrap_or(line));
-        Paragraph { is_list_item: item.is_some(), spans }
-    };
-    text.lines().map(parse_line).collect()
+    let mut builder = ParagraphBuilder::default();
+    for event in shown_events(text) {
+        builder.add(event);
+    }
+    builder.paragraphs
 }
 
-/// Returns `text` without its bold and code delimiters. List markers are kept.
+/// Returns `text` without its delimiters, and with a line for each paragraph, list item or line of
+/// code. List markers are kept.
 pub fn strip_markdown(text: &str) -> String {
-    let strip_line = |line: &str| -> String {
-        let (spans, _) = parse_spans_and_final_style(line);
-        spans.into_iter().map(|span| span.text).collect()
+    let to_lines = |Paragraph { marker, spans }| {
+        let text: String = spans.into_iter().map(|span| span.text).collect();
+        let line_break = format!("\n{}", " ".repeat(marker.len()));
+        marker + &text.replace('\n', &line_break)
     };
-    text.lines().map(strip_line).collect::<Vec<_>>().join("\n")
+    parse_markdown(text).into_iter().map(to_lines).join("\n")
 }
 
-/// Returns the Markdown that shows `line` exactly as it is.
+/// Returns `line`, such as a title or a choice, without its delimiters.
+pub fn strip_inline_markdown(line: &str) -> String {
+    strip_markdown(&as_inline(line)).replacen(INLINE_PREFIX, "", 1)
+}
+
+/// Returns `text` as blocks of HTML. Any HTML in `text` is escaped.
+pub fn markdown_to_html(text: &str) -> String {
+    let mut blocks = String::new();
+    html::push_html(&mut blocks, shown_events(text).into_iter());
+    blocks
+}
+
+/// Returns `line`, such as a choice, as HTML without a block around it.
+pub fn inline_markdown_to_html(line: &str) -> String {
+    let paragraph = markdown_to_html(&as_inline(line)).replacen(INLINE_PREFIX, "", 1);
+    paragraph.trim_start_matches("<p>").trim_end_matches("</p>\n").to_owned()
+}
+
+/// Returns the Markdown that shows `line` exactly as it is, except for spaces at its ends.
 pub fn escape_markdown(line: &str) -> String {
     let mut markdown = String::new();
-    for char in line.chars() {
+    for char in line.trim().chars() {
         let is_special = match char {
-            '-' => markdown.is_empty(),
-            ' ' => markdown.ends_with(' '),
-            _ => ESCAPABLE.contains(&char),
+            '\\' | '*' | '`' | '[' | '<' | '&' => true,
+            // The underscore of `ballot_num` can't start emphasis.
+            '_' => !markdown.ends_with(|previous: char| previous.is_ascii_alphanumeric()),
+            // These matter only at the start of a line, or after the number of a list item.
+            '#' | '>' | '-' | '+' | '~' | '.' | ')' => {
+                markdown.chars().all(|char| char.is_ascii_digit())
+            }
+            _ => false,
         };
         markdown.extend(is_special.then_some('\\'));
         markdown.push(char);
@@ -71,105 +127,206 @@ pub fn escape_markdown(line: &str) -> String {
     markdown
 }
 
-/// Joins wrapped lines and collapses whitespace, leaving one line per paragraph or list item.
-pub(super) fn join_wrapped_lines(text: &str) -> String {
-    let mut lines: Vec<String> = Vec::new();
-    let mut follows_blank_line = false;
-    for line in text.lines() {
-        let line = line.split_ascii_whitespace().collect::<Vec<_>>().join(" ");
-        if line.is_empty() {
-            follows_blank_line = true;
+/// Returns `second` after `first`: in the same paragraph, unless a list or code is in the way.
+pub fn join_markdown(first: &str, second: &str) -> String {
+    let are_paragraphs = Parser::new(first).last() == Some(Event::End(TagEnd::Paragraph))
+        && Parser::new(second).next() == Some(Event::Start(Tag::Paragraph));
+    let separator = if are_paragraphs { " " } else { "\n\n" };
+    format!("{first}{separator}{second}").trim().to_owned()
+}
+
+/// Returns the first problem in `text`, and the text from there to the end of its line.
+pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, &str)> {
+    let mut is_in_code = false;
+    for (event, range) in events_with_ranges(text) {
+        let (before, rest) = text.split_at(range.start);
+        let is_literal = is_in_code || before.ends_with('\\');
+        let is_item = || ["- ", "* ", "1. "].iter().any(|item| rest.trim_start().starts_with(item));
+        let problem = match event {
+            Event::Start(Tag::CodeBlock(_)) | Event::End(TagEnd::CodeBlock) => {
+                is_in_code = !is_in_code;
+                None
+            }
+            Event::Text(_) if is_literal => None,
+            Event::Text(_) if rest.starts_with('`') => Some(MarkdownProblem::UnclosedBacktick),
+            Event::Text(_) if rest.starts_with("**") => Some(MarkdownProblem::UnclosedBold),
+            Event::SoftBreak if is_item() => Some(MarkdownProblem::IndentedList),
+            _ => why_unsupported(&event, before),
+        };
+        if let Some(problem) = problem {
+            return Some((problem, rest.trim_start().lines().next().unwrap_or_default()));
+        }
+    }
+    None
+}
+
+/// Returns the Markdown that has `line` as its only paragraph.
+pub(crate) fn as_inline(line: &str) -> String {
+    format!("{INLINE_PREFIX}{line}")
+}
+
+/// Removes the indentation that `text` has from its place in a file, which would make it code. The
+/// first line has none, because it follows the opening quotation mark.
+pub(super) fn without_file_indentation(text: &str) -> String {
+    let text = text.replace("\r\n", "\n").replace('\t', "    ");
+    let (first, rest) = text.split_once('\n').unwrap_or((&text, ""));
+    format!("{first}\n{}", textwrap::dedent(rest)).trim().to_owned()
+}
+
+fn events_with_ranges(text: &str) -> impl Iterator<Item = (Event<'_>, Range<usize>)> {
+    // Tables are recognized only so that they can be refused.
+    Parser::new_ext(text, Options::ENABLE_TABLES).into_offset_iter()
+}
+
+/// Returns why a page can't show the element that `event` starts. `before` is the text up to there.
+fn why_unsupported(event: &Event<'_>, before: &str) -> Option<MarkdownProblem> {
+    let is_in_word = before.ends_with(|char: char| char.is_ascii_alphanumeric());
+    match event {
+        Event::Start(Tag::Heading { .. }) => Some(MarkdownProblem::Heading),
+        Event::Start(Tag::BlockQuote(_)) => Some(MarkdownProblem::Quotation),
+        Event::Start(Tag::Table(_)) => Some(MarkdownProblem::Table),
+        Event::Start(Tag::Image { .. }) => Some(MarkdownProblem::Image),
+        Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_) => Some(MarkdownProblem::Html),
+        Event::Start(Tag::Emphasis) if is_in_word => Some(MarkdownProblem::StarInWord),
+        Event::Start(Tag::Link { link_type, dest_url, .. }) => {
+            let has_scheme = LINK_SCHEMES.iter().any(|scheme| dest_url.starts_with(scheme));
+            (!has_scheme && *link_type != LinkType::Email).then_some(MarkdownProblem::Link)
+        }
+        Event::Rule => Some(MarkdownProblem::Rule),
+        _ => None,
+    }
+}
+
+/// Returns the events of `text`, with each unsupported element as its source text. A link is
+/// followed by its address, because it can't be clicked in a terminal or on paper.
+fn shown_events(text: &str) -> Vec<Event<'_>> {
+    let mut events = events_with_ranges(text);
+    let mut shown = Vec::new();
+    let mut address = None;
+    while let Some((event, range)) = events.next() {
+        if why_unsupported(&event, &text[..range.start]).is_some() {
+            if let Event::Start(tag) = &event {
+                let end = (Event::End(tag.to_end()), range.clone());
+                events.find(|other| *other == end);
+            }
+            shown.extend(as_typed(&event, &text[range]));
             continue;
         }
-        match lines.last_mut() {
-            Some(previous) if !follows_blank_line && !line.starts_with(LIST_MARKER) => {
-                previous.push(' ');
-                previous.push_str(&line);
+        match event {
+            // The parser has decoded entities, such as `&#27;` for Escape.
+            Event::Text(text) => shown.push(printable_text(&text)),
+            Event::Start(Tag::CodeBlock(_)) => {
+                // The name of its language is dropped, because it may contain entities too.
+                shown.push(Event::Start(Tag::CodeBlock(CodeBlockKind::Indented)));
             }
-            _ => lines.push(line),
-        }
-        follows_blank_line = false;
-    }
-    lines.join("\n")
-}
-
-/// Describes the first delimiter that is still open at the end of its line, if there is one.
-pub(super) fn unclosed_delimiter_name(text: &str) -> Option<&'static str> {
-    // This runs for every text of every lesson at start-up, and most lines have no delimiter.
-    text.lines().filter(|line| line.contains('*') || line.contains('`')).find_map(|line| {
-        let (_, final_style) = parse_spans_and_final_style(line);
-        match final_style {
-            SpanStyle::Plain => None,
-            SpanStyle::Bold => Some("`**`"),
-            SpanStyle::Code => Some("a backtick"),
-        }
-    })
-}
-
-/// Splits `line` into spans, and also returns the style in effect at its end.
-fn parse_spans_and_final_style(line: &str) -> (Vec<StyledSpan>, SpanStyle) {
-    let mut spans: Vec<StyledSpan> = Vec::new();
-    let mut style = SpanStyle::Plain;
-    let mut chars = line.chars().peekable();
-    while let Some(char) = chars.next() {
-        let is_escape = char == '\\' && style != SpanStyle::Code;
-        let escaped = chars.next_if(|next| is_escape && ESCAPABLE.contains(next));
-        match (char, style) {
-            ('`', SpanStyle::Plain) => style = SpanStyle::Code,
-            ('`', SpanStyle::Code) => style = SpanStyle::Plain,
-            ('*', SpanStyle::Plain) if chars.next_if_eq(&'*').is_some() => style = SpanStyle::Bold,
-            ('*', SpanStyle::Bold) if chars.next_if_eq(&'*').is_some() => style = SpanStyle::Plain,
-            _ => match spans.last_mut() {
-                Some(span) if span.style == style => span.text.push(escaped.unwrap_or(char)),
-                _ => spans.push(StyledSpan { text: escaped.unwrap_or(char).to_string(), style }),
-            },
+            Event::SoftBreak => shown.push(Event::Text(" ".into())),
+            Event::Start(Tag::Link { link_type, dest_url, id, .. }) => {
+                let shows_address = matches!(link_type, LinkType::Autolink | LinkType::Email);
+                address = (!shows_address).then(|| printable_text(&format!(" ({dest_url})")));
+                shown.push(Event::Start(Tag::Link { link_type, dest_url, id, title: "".into() }));
+            }
+            Event::End(TagEnd::Link) => {
+                shown.push(event);
+                shown.extend(address.take());
+            }
+            _ => shown.push(event),
         }
     }
-    (spans, style)
+    shown
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+/// Returns the events that show `source` in place of the element that `start` starts.
+fn as_typed(start: &Event<'_>, source: &str) -> Vec<Event<'static>> {
+    let text = printable_text(source.trim_end());
+    match start {
+        Event::InlineHtml(_)
+        | Event::Start(Tag::Emphasis | Tag::Link { .. } | Tag::Image { .. }) => vec![text],
+        _ => vec![Event::Start(Tag::Paragraph), text, Event::End(TagEnd::Paragraph)],
+    }
+}
 
-    const UNWRAPPED: &str = "One **big** rule:\n- `p1a` first then p1b\n- 2 * 3\nThe end";
+fn printable_text(text: &str) -> Event<'static> {
+    Event::Text(CowStr::from(text.replace(|char| is_unprintable(char) && char != '\n', "?")))
+}
 
-    #[test]
-    fn wrapped_lines_are_joined_within_paragraphs_and_items() {
-        let wrapped = "One **big** rule:\n  - `p1a` first\n    then p1b\n  - 2 * 3\n\n  The end";
-        assert_eq!(join_wrapped_lines(wrapped), UNWRAPPED);
+/// Flattens nested events into [`Paragraph`]s.
+#[derive(Default)]
+struct ParagraphBuilder {
+    paragraphs: Vec<Paragraph>,
+    /// The spans of the paragraph that has not ended yet.
+    spans: Vec<StyledSpan>,
+    /// The number of the next item of each open list, or `None` for bullets.
+    next_numbers: Vec<Option<u64>>,
+    /// The marker of each open list item or block of code. It turns into spaces once it is used.
+    markers: Vec<String>,
+    bold_depth: usize,
+    italic_depth: usize,
+}
+
+impl ParagraphBuilder {
+    fn add(&mut self, event: Event<'_>) {
+        match event {
+            Event::Text(text) => self.add_text(&text, self.bold_depth > 0),
+            Event::Code(code) => self.add_text(&code, true),
+            Event::HardBreak => self.add_text("\n", false),
+            Event::Start(Tag::Strong) => self.bold_depth += 1,
+            Event::End(TagEnd::Strong) => self.bold_depth -= 1,
+            Event::Start(Tag::Emphasis) => self.italic_depth += 1,
+            Event::End(TagEnd::Emphasis) => self.italic_depth -= 1,
+            Event::Start(Tag::Paragraph) | Event::End(TagEnd::Paragraph) => self.end_paragraph(),
+            Event::Start(Tag::List(first_number)) => self.next_numbers.push(first_number),
+            Event::End(TagEnd::List(_)) => _ = self.next_numbers.pop(),
+            Event::Start(Tag::Item) => {
+                let marker = self.take_item_marker();
+                self.indent_by(marker);
+            }
+            Event::Start(Tag::CodeBlock(_)) => self.indent_by("  ".to_owned()),
+            Event::End(TagEnd::Item | TagEnd::CodeBlock) => {
+                // An empty item, such as the text "3.", still shows its marker.
+                if self.markers.last().is_some_and(|marker| !marker.trim().is_empty()) {
+                    self.add_text("", false);
+                }
+                self.end_paragraph();
+                self.markers.pop();
+            }
+            _ => {}
+        }
     }
 
-    #[test]
-    fn stripping_removes_delimiters_and_keeps_list_markers() {
-        assert_eq!(
-            strip_markdown(UNWRAPPED),
-            "One big rule:\n- p1a first then p1b\n- 2 * 3\nThe end"
-        );
+    fn add_text(&mut self, text: &str, is_bold: bool) {
+        let is_italic = self.italic_depth > 0;
+        match self.spans.last_mut() {
+            Some(span) if (span.is_bold, span.is_italic) == (is_bold, is_italic) => {
+                span.text += text
+            }
+            _ => self.spans.push(StyledSpan { text: text.to_owned(), is_bold, is_italic }),
+        }
     }
 
-    #[test]
-    fn parsing_finds_list_items_and_styles() {
-        let span = |text: &str, style| StyledSpan { text: text.to_owned(), style };
-        let paragraphs = parse_markdown(UNWRAPPED);
-        let is_item: Vec<bool> = paragraphs.iter().map(|line| line.is_list_item).collect();
-        assert_eq!(is_item, [false, true, true, false]);
-        assert_eq!(paragraphs[0].spans[1], span("big", SpanStyle::Bold));
-        assert_eq!(paragraphs[1].spans[0], span("p1a", SpanStyle::Code));
+    fn take_item_marker(&mut self) -> String {
+        let Some(Some(number)) = self.next_numbers.last_mut() else {
+            return "- ".to_owned();
+        };
+        let marker = format!("{number}. ");
+        *number += 1;
+        marker
     }
 
-    #[test]
-    fn escaped_line_is_shown_as_it_is() {
-        let line = r"- 2**3  is `8`,   not \* or \";
-        let paragraphs = parse_markdown(&join_wrapped_lines(&escape_markdown(line)));
-        assert_eq!(paragraphs[0].spans[0].text, line);
+    fn indent_by(&mut self, marker: String) {
+        self.end_paragraph();
+        self.markers.push(marker);
     }
 
-    #[test]
-    fn unclosed_delimiters_are_detected_per_line() {
-        assert_eq!(unclosed_delimiter_name("a `b` **c**"), None);
-        assert_eq!(unclosed_delimiter_name("a `b** c` d"), None);
-        assert_eq!(unclosed_delimiter_name("a `b"), Some("a backtick"));
-        assert_eq!(unclosed_delimiter_name("**a\nb**"), Some("`**`"));
+    fn end_paragraph(&mut self) {
+        let Some(last) = self.spans.last_mut() else {
+            return;
+        };
+        // A block of code ends with a newline.
+        last.text.truncate(last.text.trim_end_matches('\n').len());
+        let spans = std::mem::take(&mut self.spans);
+        self.paragraphs.push(Paragraph { marker: self.markers.concat(), spans });
+        for marker in &mut self.markers {
+            *marker = " ".repeat(marker.len());
+        }
     }
 }

@@ -9,10 +9,12 @@ mod page;
 
 pub use lesson::{CoursePart, Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
 pub use markdown::{
-    Paragraph, SpanStyle, StyledSpan, escape_markdown, parse_markdown, strip_markdown,
+    Paragraph, StyledSpan, escape_markdown, inline_markdown_to_html, join_markdown,
+    markdown_to_html, parse_markdown, strip_inline_markdown, strip_markdown,
 };
+pub(super) use markdown::{as_inline, first_markdown_problem};
 pub use page::{
-    ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LessonText, NewRunSpec, Page,
-    PageKind, PagePanel, PageStart, QuestionSpec, SlotStripSpec, TaskSpec, TimedPartSpec,
+    ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LessonText, MarkdownText, NewRunSpec,
+    Page, PageKind, PagePanel, PageStart, QuestionSpec, SlotStripSpec, TaskSpec, TimedPartSpec,
     TimedSpec,
 };

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Deref;
 
+use itertools::Itertools;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
@@ -20,16 +21,17 @@ use crate::engine::syntax::{TimedLine, is_unprintable, quote_user_input, unknown
 #[expect(clippy::struct_excessive_bools, reason = "they mirror the file")]
 pub struct Page {
     /// The heading. For a task, it states the goal.
+    #[serde(deserialize_with = "deserialize_title")]
     pub title: LessonText,
     /// The body text, in Markdown. It may be empty if the page asks a question.
     #[serde(default)]
-    pub say: LessonText,
+    pub say: MarkdownText,
     /// Whether `say` is the main content, like the statement of a theorem. It is then drawn at the
     /// top of the screen, above as much of the cluster as fits. Questions and tasks ignore this.
     #[serde(default)]
     pub statement: bool,
     /// Speaker notes, which only the lecturer sees.
-    pub notes: Option<LessonText>,
+    pub notes: Option<MarkdownText>,
     /// Whether the page is skipped, like a hidden slide. It keeps its number, and its actions still
     /// run, so the pages that continue from it are not affected.
     #[serde(default)]
@@ -137,7 +139,7 @@ pub enum PageKind {
         /// The actions.
         actions: Vec<LessonText>,
         /// The text shown after the last action; by default, the page's text stays.
-        after: Option<LessonText>,
+        after: Option<MarkdownText>,
     },
     /// The student answers a multiple-choice question.
     Question(QuestionSpec),
@@ -189,7 +191,7 @@ pub enum PageStart {
     #[default]
     Previous,
     /// The state after the `setup` of the earlier page with this title.
-    SameAs(LessonText),
+    SameAs(#[serde(deserialize_with = "deserialize_title")] LessonText),
     /// The initial state of a new run.
     NewRun(NewRunSpec),
 }
@@ -238,7 +240,7 @@ impl CodeLineName {
 #[serde(deny_unknown_fields)]
 pub struct DemoStage {
     /// The text, which replaces the previous text.
-    pub say: LessonText,
+    pub say: MarkdownText,
     /// Like [`Page::statement`], for this stage.
     #[serde(default)]
     pub statement: bool,
@@ -275,7 +277,7 @@ pub struct TimedSpec {
 #[serde(deny_unknown_fields)]
 pub struct TimedPartSpec {
     /// The text, which replaces the previous text.
-    pub say: LessonText,
+    pub say: MarkdownText,
     /// The lines of the timetable. The part ends at the time of the last one.
     pub timetable: Vec<TimedLine>,
     /// Assertions about the final state, or about what was measured during the part, such as
@@ -289,7 +291,7 @@ pub struct TimedPartSpec {
 #[serde(deny_unknown_fields)]
 pub struct QuestionSpec {
     /// The question.
-    pub ask: LessonText,
+    pub ask: MarkdownText,
     /// The correct answer.
     pub right: ChoiceSpec,
     /// One to eight wrong answers, in the order in which they are shown.
@@ -310,7 +312,7 @@ pub struct ChoiceSpec {
     /// The answer as it is shown.
     pub text: LessonText,
     /// The explanation shown when the student picks this answer.
-    pub why: LessonText,
+    pub why: MarkdownText,
 }
 
 /// An exercise in which the student steers a run to a goal, as its author wrote it.
@@ -334,11 +336,11 @@ pub struct TaskSpec {
     pub dead_ends: Vec<DeadEnd>,
     /// Hints, revealed one at a time. The last one should nearly give the solution away.
     #[serde(default)]
-    pub hints: Vec<LessonText>,
+    pub hints: Vec<MarkdownText>,
     /// Actions that solve the task. The goal must hold after the last action, and no earlier.
     pub solution: Vec<LessonText>,
     /// The text shown once the task is solved.
-    pub after: Option<LessonText>,
+    pub after: Option<MarkdownText>,
     /// Whether the page ends with a replay: the first step at which an injected bug broke a rule of
     /// Paxos is taken again, without the bug.
     #[serde(default)]
@@ -363,7 +365,7 @@ pub struct DeadEnd {
     /// The condition that identifies the situation.
     pub when: Predicate,
     /// The explanation shown to the student.
-    pub say: LessonText,
+    pub say: MarkdownText,
 }
 
 // An entry of `shows` is a string, because a name such as `leaders.active` contains a dot.
@@ -379,9 +381,8 @@ impl<'de> Deserialize<'de> for ViewItem {
     }
 }
 
-/// A string from a lesson file: safe to print, and without unclosed Markdown delimiters.
-///
-/// Lines that are wrapped in the file are joined, leaving one line per paragraph or list item.
+/// A line from a lesson file, such as a title or an action. It is safe to print, and has been joined
+/// if it was wrapped in the file.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LessonText(String);
 
@@ -408,16 +409,48 @@ impl fmt::Display for LessonText {
 
 impl<'de> Deserialize<'de> for LessonText {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let text = markdown::join_wrapped_lines(&String::deserialize(deserializer)?);
-        if text.contains(|char| is_unprintable(char) && char != '\n') {
-            let message =
-                format!("{} contains a control character; remove it", quote_user_input(&text));
-            return Err(D::Error::custom(message));
-        }
-        if let Some(delimiter) = markdown::unclosed_delimiter_name(&text) {
-            let message = format!("{delimiter} is never closed in {}", quote_user_input(&text));
-            return Err(D::Error::custom(message));
-        }
-        Ok(Self(text))
+        let line = String::deserialize(deserializer)?.split_ascii_whitespace().join(" ");
+        ensure_printable(line).map(Self)
     }
+}
+
+/// Reads a title without its Markdown delimiters, because a title is drawn in a single style.
+pub(super) fn deserialize_title<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<LessonText, D::Error> {
+    let title = markdown::strip_inline_markdown(&LessonText::deserialize(deserializer)?);
+    Ok(LessonText(title.replace('\n', " ")))
+}
+
+/// Markdown from a lesson file. It is safe to print, and lacks the file's indentation.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct MarkdownText(String);
+
+impl Deref for MarkdownText {
+    type Target = str;
+
+    fn deref(&self) -> &str {
+        &self.0
+    }
+}
+
+impl fmt::Display for MarkdownText {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+impl<'de> Deserialize<'de> for MarkdownText {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = markdown::without_file_indentation(&String::deserialize(deserializer)?);
+        ensure_printable(text).map(Self)
+    }
+}
+
+fn ensure_printable<E: serde::de::Error>(text: String) -> Result<String, E> {
+    if text.contains(|char| is_unprintable(char) && char != '\n') {
+        let text = quote_user_input(&text);
+        return Err(E::custom(format!("{text} contains a control character; remove it")));
+    }
+    Ok(text)
 }

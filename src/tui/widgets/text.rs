@@ -22,13 +22,13 @@ use super::theme::{BOLD, CommandColors, DIM, PLAIN};
 use crate::engine::protocol::{Ballot, LeaderId, ProcessId};
 use crate::engine::sim::{Envelope, Notation};
 use crate::engine::wording::{first_that_fits, truncate};
-use crate::lesson::format::{SpanStyle, StyledSpan, parse_markdown};
+use crate::lesson::format::{StyledSpan, parse_markdown};
 use crate::tui::scene::picture::Rejection;
 
 /// The marker of a list item.
 const BULLET: &str = "• ";
 
-/// Formats a duration as `0.7 s`, with a no-break space so that it is not highlighted as a ballot.
+/// Formats a duration as `0.7 s`, with a no-break space so that it stays on one line.
 pub(super) fn format_seconds(duration: Duration) -> String {
     format!("{:.1}\u{a0}s", duration.as_secs_f64())
 }
@@ -89,15 +89,15 @@ pub(super) fn tab_areas<T: Display>(tabs: &[T], gap: u16, row: Rect) -> impl Ite
     clipped_column_areas(tabs.iter().map(|tab| display_width(&tab.to_string())), gap, row)
 }
 
-/// Breaks the Markdown subset of lessons into rows of `width` columns, with `gap` blank rows
+/// Breaks `markdown` into rows of `width` columns, with `gap` blank rows
 /// between its paragraphs.
 pub(super) fn markdown_rows(markdown: &str, width: u16, gap: u16) -> Vec<Line<'static>> {
     let paragraphs = parse_markdown(markdown).into_iter().map(|paragraph| {
-        let marker = if paragraph.is_list_item { BULLET } else { "" };
-        let indent = display_width(marker);
+        let marker = paragraph.marker.replace("- ", BULLET);
+        let indent = display_width(&marker);
         let text = paragraph_to_line(&paragraph.spans);
         let mut rows = wrap_line(&text, width.saturating_sub(indent));
-        let prefixes = chain([marker.to_owned()], repeat(" ".repeat(indent.into())));
+        let prefixes = chain([marker], repeat(" ".repeat(indent.into())));
         for (row, prefix) in rows.iter_mut().zip(prefixes) {
             row.spans.insert(0, prefix.into());
         }
@@ -109,10 +109,8 @@ pub(super) fn markdown_rows(markdown: &str, width: u16, gap: u16) -> Vec<Line<'s
 /// Converts a paragraph of Markdown into a line.
 fn paragraph_to_line(spans: &[StyledSpan]) -> Line<'static> {
     let styled = spans.iter().flat_map(|span| {
-        let style = match span.style {
-            SpanStyle::Plain => PLAIN,
-            SpanStyle::Bold | SpanStyle::Code => BOLD,
-        };
+        let style = if span.is_bold { BOLD } else { PLAIN };
+        let style = if span.is_italic { style.italic() } else { style };
         highlight_notation(&span.text, style)
     });
     styled.collect()
@@ -246,8 +244,14 @@ pub(super) fn junction_symbol(sides: Borders) -> &'static str {
 // Syntax highlighting for the notation of Paxos, in narration and in an author's text alike.
 //
 // Marked commands are colored, and so is a whole word that is a ballot (`0.1`) or a leader (`L1`).
-// A word consists of letters, digits, `_`, `#`, no-break spaces, and dots that precede a digit. So
-// `1.5 s` with a no-break space is not a ballot. Nor is the quoted value `“1.1”`.
+// A word consists of letters, digits, `_`, `#`, and dots that precede a digit. The numbers in
+// `section 4.1` and `1.5 s` are not ballots. Nor is the quoted value `“1.1”`.
+
+/// The words that make the number after them a reference.
+const REFERENCE_WORDS: [&str; 5] = ["section", "sections", "figure", "figures", "§"];
+/// The words that make the number before them a quantity.
+const UNITS: [&str; 10] =
+    ["s", "ms", "second", "seconds", "minutes", "hours", "MB", "GB", "per", "%"];
 
 /// Colors the marked commands, ballots and leaders in `text`. The rest gets `style`.
 pub(super) fn highlight_notation(text: &str, style: Style) -> Line<'static> {
@@ -262,10 +266,24 @@ pub(super) fn highlight_notation_as_chosen(text: &str, style: Style) -> Line<'st
 type CommandStyle = fn(&CommandColors) -> Style;
 
 fn highlight(text: &str, style: Style, command_style: CommandStyle) -> Line<'static> {
+    let mut end = 0;
     line_with_merged_spans(split_words_and_gaps(text).map(|token| {
-        let style = token_style(token, style, command_style);
+        let before = &text[..end];
+        end += token.len();
+        let is_plain = token.starts_with(|char: char| char.is_ascii_digit())
+            && is_reference_or_quantity(before, &text[end..]);
+        let style = if is_plain { style } else { token_style(token, style, command_style) };
         (token.trim_matches(Notation::is_mark), style)
     }))
+}
+
+/// Returns `true` if the number between `before` and `after` is no ballot, as in "section 4.1".
+fn is_reference_or_quantity(before: &str, after: &str) -> bool {
+    let previous =
+        before.split_whitespace().next_back().unwrap_or_default().trim_start_matches('(');
+    let next = after.split_whitespace().next().unwrap_or_default();
+    REFERENCE_WORDS.iter().any(|word| word.eq_ignore_ascii_case(previous))
+        || UNITS.contains(&next.trim_end_matches(['.', ',', ';', ':', '?', '!', ')']))
 }
 
 /// Joins `pieces` into as few spans as possible, which are faster to draw.
@@ -335,7 +353,7 @@ fn starts_with_word_char(text: &str) -> bool {
     let mut chars = text.chars();
     match chars.next() {
         Some('.') => chars.next().is_some_and(|next| next.is_ascii_digit()),
-        Some('_' | '#' | '“' | '\u{a0}') => true,
+        Some('_' | '#' | '“') => true,
         first => first.is_some_and(char::is_alphanumeric),
     }
 }
@@ -380,7 +398,8 @@ mod tests {
     }
 
     #[test]
-    fn number_joined_to_its_unit_is_not_a_ballot() {
+    fn number_of_a_section_or_with_a_unit_is_not_a_ballot() {
+        assert_eq!(colored_words("Read section 4.1 (Figure 2.0): 0.1 stalls for 1.5 s"), ["0.1"]);
         assert_eq!(colored_words("Ballot 1.0 took 1.0\u{a0}s."), ["1.0"]);
     }
 

@@ -23,7 +23,7 @@ use super::text::{display_width, draw_lines, markdown_rows, wrap_line};
 use super::theme::{BOLD, DIM, FAULT, SELECTED, SUCCESS_FILL, VIOLATION};
 use super::{ClickAreas, STANDARD_SCREEN_SIZE};
 use crate::engine::narration::VoteGrid;
-use crate::lesson::format::strip_markdown;
+use crate::lesson::format::strip_inline_markdown;
 use crate::tui::app::{ChoiceRow, ClickTarget, Grade, Key, TextPanel};
 
 /// The separator plus four lines. Most pages fit, so the cluster doesn't move from page to page.
@@ -324,7 +324,7 @@ fn prose_height(markdown: &str, width: u16, gap: u16) -> u16 {
 }
 
 fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
-    let text = strip_markdown(&choice.text);
+    let text = strip_inline_markdown(&choice.text);
     match choice.grade.map(symbol_and_fill) {
         Some((symbol, fill)) => {
             // An earlier wrong pick has no fill, so that it's clear which one is being explained.

@@ -55,7 +55,7 @@ fn invalid_lesson_pages_report_a_source_excerpt() {
     let pages = [
         r#"Pgae(title: "x")"#,
         r#"Page(say: "x")"#,
-        r#"Page(title: "x", say: "an **unclosed delimiter")"#,
+        r#"Page(title: "x", say: "a \u{1b} in the text")"#,
         r#"Page(title: "x", hints: ["y"])"#,
         r#"Page(title: "x", kind: Task(goal: Chosn(1, _)))"#,
         r#"Page(title: "x", ntoes: "y")"#,

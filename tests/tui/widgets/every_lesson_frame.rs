@@ -51,7 +51,7 @@ impl Expected {
     fn of(tui: &Tui) -> Self {
         let frame = tui.frame();
         let panel = tui.app.text_panel().unwrap();
-        let text = strip_markdown(&format!("{}\n{}", frame.text, panel.explanation));
+        let text = strip_markdown(&format!("{}\n\n{}", frame.text, panel.explanation));
         let mut paragraphs: Vec<String> = text.lines().map(str::to_owned).collect();
         // Once the answer is shown, the choices that aren't graded may be left out.
         let kept = panel

@@ -12,7 +12,7 @@ use super::picture_in_words::describe_rejection;
 use crate::engine::narration::pseudocode::{LineStatus, OwnerCode};
 use crate::engine::sim::{Action, Detail, Invariant};
 use crate::engine::wording::join_with_and;
-use crate::lesson::format::{PagePanel, strip_markdown};
+use crate::lesson::format::{PagePanel, strip_inline_markdown, strip_markdown};
 use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, PanelTab, TextInput, TextPanel};
 use crate::tui::scene::{MainContent, RunHistory, Scene};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
@@ -205,7 +205,7 @@ pub(super) fn feedback_passage(text: &TextPanel) -> Option<String> {
 pub(super) fn lesson_text_passages(text: &TextPanel) -> Vec<String> {
     let describe = |choice: &ChoiceRow| {
         let grade = choice.grade.map(|grade| format!(" ({grade})")).unwrap_or_default();
-        format!("Choice {}: {}{grade}", choice.number, strip_markdown(&choice.text))
+        format!("Choice {}: {}{grade}", choice.number, strip_inline_markdown(&choice.text))
     };
     let selected = text.choices.iter().find(|choice| choice.is_selected && !text.has_feedback());
     chain!(

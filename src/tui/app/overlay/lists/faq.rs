@@ -124,8 +124,10 @@ fn group_into_topic_folders(mut entries_with_topics: Vec<(&str, PickerEntry)>) -
             .extract_if(.., |(other, _)| *other == topic)
             .map(|(_, entry)| entry.in_folder(topic).with_group(TOPICS_GROUP))
             .collect();
-        let preview: String =
-            questions.iter().flat_map(|question| ["- ", &question.label, "\n"]).collect();
+        let preview: String = questions
+            .iter()
+            .map(|question| format!("- {}\n", escape_markdown(&question.label)))
+            .collect();
         let folder = PickerEntry::new_folder(topic)
             .with_group(TOPICS_GROUP)
             .with_status(questions.len().to_string())
@@ -171,7 +173,7 @@ fn current_run_question_entries(scene_input: &SceneInput<'_>) -> Vec<PickerEntry
     let chosen_commands = describe_chosen_commands(scene_input);
     entries.push(
         PickerEntry::new(question, AppCommand::Notify(format!("{question} {chosen_commands}")))
-            .with_detail(chosen_commands)
+            .with_detail(escape_markdown(&chosen_commands))
             .with_keywords("decided already"),
     );
     entries.push(
@@ -217,6 +219,7 @@ fn reachability_questions(scene_input: &SceneInput<'_>) -> Vec<PickerEntry> {
     let own_question = PickerEntry::new(format!("Type: {example}"), Menu::Reach.into())
         .with_group(SEARCH_GROUP)
         .with_keywords("acceptors state possible exam happen")
+        .with_phrasings(vec!["Can this happen?".to_owned()])
         .with_detail(
             "Can the acceptors be in this state? It gives the ballot and command of each one's \
              highest pvalue for the first slot.\n\nEnter lets you type your own question.",

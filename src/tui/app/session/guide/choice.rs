@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::lesson::format::strip_markdown;
+use crate::lesson::format::{escape_markdown, join_markdown, strip_inline_markdown};
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice};
 
 /// The feedback refers to a longer choice by its number.
@@ -92,16 +92,16 @@ impl ChoiceState {
         let reason = &choice.feedback;
         // Among the choices "6" and "4", "choice 4" would be ambiguous. But quoting a long choice
         // would push the others off the screen.
-        let text = strip_markdown(&choice.text);
+        let text = strip_inline_markdown(&choice.text);
         let name = if text.chars().count() <= MAX_QUOTED_CHARACTERS {
-            format!("“{}”", text.trim_end_matches('.'))
+            format!("“{}”", escape_markdown(text.trim_end_matches('.')))
         } else {
             format!("choice {}", index + 1)
         };
         Some(match self.grade(frame, index)? {
             _ if self.is_picked() => reason.clone(),
-            Grade::Right => format!("**The answer is {name}.** {reason}"),
-            _ => format!("**The answer is not {name}.** {reason}"),
+            Grade::Right => join_markdown(&format!("**The answer is {name}.**"), reason),
+            _ => join_markdown(&format!("**The answer is not {name}.**"), reason),
         })
     }
 

@@ -9,6 +9,7 @@ use super::choice::{ChoiceRow, ChoiceState, Grade, quiz_choices};
 use super::state::{AfterLastFrame, Guide};
 use crate::engine::narration::VoteGrid;
 use crate::engine::wording::format_count;
+use crate::lesson::format::join_markdown;
 use crate::lesson::{FrameKind, LessonFrame};
 use crate::tui::scene::{SceneInput, vote_grid};
 
@@ -116,7 +117,7 @@ fn task_grade(guide: &Guide) -> Option<Grade> {
 fn mistake_or_hint(guide: &Guide) -> String {
     match (guide.mistake(), guide.latest_hint()) {
         (Some(reason), _) => reason.to_owned(),
-        (None, Some(hint)) => format!("**Hint:** {hint}"),
+        (None, Some(hint)) => join_markdown("**Hint:**", hint),
         (None, None) => String::new(),
     }
 }
