@@ -191,3 +191,28 @@ fn votes_figure_has_the_grid_even_if_the_slide_does_not_draw_it() {
     let output = paxoscope(directory.path(), &arguments);
     assert!(output.out.contains("accepted by") && output.out.contains('✓'), "{output:?}");
 }
+
+#[test]
+fn student_handout_is_written_to_a_new_file_and_does_not_narrate_the_step_of_a_question() {
+    let directory = tempfile::tempdir().unwrap();
+    let lesson = r#"Lesson(format: 1, id: "quiz", title: "Q", setup: [
+        "propose L0 1 put k a; elect L0; deliver all",
+        "propose L1 1 put k b; elect L1; phase1 L1 A0; deliver L1>A1",
+    ], pages: [
+        Page(title: "Which?", kind: Question(ask: "Which?", right: (text: "A", why: "Yes."),
+            wrong: [(text: "B", why: "No.")], actions: ["deliver A1>L1"])),
+        Page(title: "Go on", kind: Task(goal: Accepted("A0", "0.1", 1, _), solution: ["deliver L1>A0"])),
+    ])"#;
+    std::fs::write(directory.path().join("quiz.ron"), lesson).unwrap();
+    let arguments = ["handout", "quiz.ron", "--no-answers", "-o", "quiz.html"];
+    assert_eq!(paxoscope(directory.path(), &arguments).out, "");
+    assert_eq!(paxoscope(directory.path(), &arguments).code, Some(2), "the file exists");
+    let for_students = std::fs::read_to_string(directory.path().join("quiz.html")).unwrap();
+    let for_lecturer = paxoscope(directory.path(), &["handout", "quiz.ron"]).out;
+    for spoiler in ["must propose A", "B → A"] {
+        assert!(
+            for_lecturer.contains(spoiler) && !for_students.contains(spoiler),
+            "{for_students}"
+        );
+    }
+}

@@ -3,7 +3,9 @@
 //! A lesson's page has one or more *frames*: what it shows between two key presses.
 
 use std::ops::Range;
+use std::path::PathBuf;
 use std::process::ExitCode;
+use std::sync::Arc;
 
 use html_escape::encode_text;
 use itertools::{Itertools, chain};
@@ -13,7 +15,9 @@ use crate::cli::{file_io, load};
 use crate::engine::protocol::{OnDuplicateRequest, ProtocolOptions};
 use crate::engine::sim::{ActionKind, Notation};
 use crate::engine::wording::format_count;
-use crate::lesson::format::{PagePanel, inline_markdown_to_html, join_markdown, markdown_to_html};
+use crate::lesson::format::{
+    Lesson, PagePanel, inline_markdown_to_html, join_markdown, markdown_to_html,
+};
 use crate::lesson::{FrameKind, LessonFrame, Task, pseudocode_with_lesson_links};
 use crate::tui::app::Session;
 use crate::tui::scene::Scene;
@@ -33,6 +37,9 @@ pub(crate) struct Args {
     /// Omit speaker notes, and what follows a quiz question or a task on its page
     #[arg(long)]
     no_answers: bool,
+    /// File to create, or `-` for standard output (never overwrites)
+    #[arg(short, long, value_name = "FILE", default_value = "-", global = true)]
+    output: PathBuf,
     #[command(subcommand)]
     kind: Option<HandoutKind>,
 }
@@ -54,12 +61,17 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
         }
         None => lesson_handout(args.name.as_deref().unwrap_or_default(), audience)?,
     };
-    file_io::print(&text)?;
+    file_io::write_new_file(&args.output, &text)?;
     Ok(ExitCode::SUCCESS)
 }
 
 fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
     let mut session = load::load_run_or_lesson(name)?;
+    if audience == Audience::Student
+        && let Some(frame) = session.frame()
+    {
+        session = Session::lesson(&Arc::new(without_steps_before_tasks(&frame.lesson)))?;
+    }
     // Only a lesson's session has a guide, which holds the frames.
     let Some(frames) = session.guide().map(|guide| guide.frames().to_vec()) else {
         let file = file_io::quote_path_for_shell(name.as_ref());
@@ -68,6 +80,16 @@ fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
         return Err(CliError::Usage(message));
     };
     Ok(render_lesson_html(&mut session, &frames, audience))
+}
+
+/// Returns `lesson` with no narration or marks for a step that a task inherits from an earlier page.
+/// That step may be the answer to a question.
+fn without_steps_before_tasks(lesson: &Lesson) -> Lesson {
+    let mut lesson = lesson.clone();
+    for page in &mut lesson.pages {
+        page.hides_last_step |= page.task().is_some() && page.setup.is_empty();
+    }
+    lesson
 }
 
 fn pseudocode_handout() -> String {
