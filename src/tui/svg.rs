@@ -61,7 +61,7 @@ pub fn render(screens: &[Buffer], arrows: &[Arrow], title: &str, theme: SvgTheme
         out.push_str(&screen_elements(screen, theme));
         out.push_str("</g>\n");
     }
-    out.extend(arrows.iter().map(|arrow| arrow_element(*arrow, theme)));
+    out.extend(arrows.iter().map(|arrow| arrow_element(*arrow, arrows, theme)));
     out.push_str("</g>\n</svg>\n");
     out
 }
@@ -200,9 +200,11 @@ fn path_data(mut segments: Vec<BorderSegment>) -> String {
 }
 
 /// Returns the path of `arrow`, which stops just short of the symbol that it points at. The arrow
-/// of a lost message is dashed and has no head.
-fn arrow_element(arrow: Arrow, theme: SvgTheme) -> String {
+/// of a lost message is dashed and has no head. It curves around any of `all` that it would cover.
+fn arrow_element(arrow: Arrow, all: &[Arrow], theme: SvgTheme) -> String {
     const GAP: f32 = 4.0;
+    const BEND: usize = 13;
+    const HEAD_LENGTH: f32 = 8.0;
     let center = |Position { x, y }| {
         let x = MARGIN + u32::from(x) * CELL_WIDTH + CELL_WIDTH / 2;
         let y = MARGIN + u32::from(y) * CELL_HEIGHT + CELL_HEIGHT / 2;
@@ -212,12 +214,31 @@ fn arrow_element(arrow: Arrow, theme: SvgTheme) -> String {
     let length = (head_x - x).hypot(head_y - y) - GAP;
     let degrees = (head_y - y).atan2(head_x - x).to_degrees();
     let color = css_color(arrow.color).unwrap_or_else(|| theme.foreground.to_owned());
-    let (head, dashes) =
-        if arrow.is_lost { ("", " stroke-dasharray=\"4 3\"") } else { ("l-8 -3v6l8 -3", "") };
+    let (head, dashes) = if arrow.is_lost {
+        (String::new(), " stroke-dasharray=\"4 3\"")
+    } else {
+        (format!("<path d=\"M{length:.1} 0l-{HEAD_LENGTH} -3v6z\" fill=\"{color}\"/>"), "")
+    };
+    let line = match BEND * all.iter().filter(|other| covers(arrow, **other)).count() {
+        0 => format!("H{length:.1}"),
+        bend => {
+            let end = length - HEAD_LENGTH;
+            let (first, second) = (end / 4.0, end * 3.0 / 4.0);
+            format!("C{first:.1} {bend} {second:.1} {bend} {end:.1} 0H{length:.1}")
+        }
+    };
     format!(
-        "<path d=\"M{GAP} 0H{length:.1}{head}\" transform=\"translate({x} {y}) rotate({degrees:.2})\" \
-         stroke=\"{color}\" fill=\"{color}\"{dashes}/>\n"
+        "<g transform=\"translate({x} {y}) rotate({degrees:.2})\" stroke=\"{color}\">\
+         <path d=\"M{GAP} 0{line}\" fill=\"none\"{dashes}/>{head}</g>\n"
     )
+}
+
+/// Returns `true` if `arrow` starts where `other` does, and passes through its head.
+fn covers(arrow: Arrow, other: Arrow) -> bool {
+    let [(x, y), (other_x, other_y)] = [arrow, other].map(|Arrow { tail, head, .. }| {
+        (i64::from(head.x) - i64::from(tail.x), i64::from(head.y) - i64::from(tail.y))
+    });
+    arrow.tail == other.tail && other_y < y && x * other_y == y * other_x
 }
 
 /// Returns the foreground and background colors of `cell`.
@@ -277,6 +298,21 @@ fn escape_xml(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn arrow_curves_only_if_it_would_pass_through_the_head_of_another() {
+        let to = |x, y| Arrow {
+            tail: Position::ORIGIN,
+            head: Position::new(x, y),
+            color: Color::Reset,
+            is_lost: false,
+        };
+        let arrows = [to(10, 1), to(20, 2), to(30, 4)];
+        assert_eq!(
+            arrows.map(|arrow| arrow_element(arrow, &arrows, DARK).contains('C')),
+            [false, true, false]
+        );
+    }
 
     #[test]
     fn markup_and_characters_invalid_in_xml_are_escaped() {
