@@ -162,6 +162,7 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
     let positions = requested_positions(&session, args)?;
     let title = session.heading().title;
     let mut app = App::showing(session);
+    app.set_ascii(display.is_ascii);
     app.seek(*positions.end());
     let theme = if args.light { svg::LIGHT } else { svg::DARK };
     match (args.format, args.view) {

@@ -32,6 +32,8 @@ pub(crate) fn run_app(
     flags: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
     let mut app = App::new(library, flags.launch_settings(new_window_id()));
+    let display = flags.display_options();
+    app.set_ascii(display.is_ascii);
     let mut runner = EffectRunner {
         storage: Storage::open(storage::data_dir(), &mut app),
         // `--plain` can't redraw later, so it waits to learn whether a save has failed.
@@ -48,7 +50,6 @@ pub(crate) fn run_app(
     }
     runner.perform(&mut app, Effect::PollFiles);
     let run_effect = |app: &mut App, effect| runner.perform(app, effect);
-    let display = flags.display_options();
     let outcome = if flags.is_plain() {
         plain::run(&mut app, display, run_effect).map(|()| ExitCode::SUCCESS)
     } else {

@@ -61,6 +61,8 @@ pub struct LaunchSettings {
 pub struct App {
     settings: LaunchSettings,
     input_device: InputDevice,
+    /// Whether the screen has only ASCII characters.
+    is_ascii: bool,
     workspace: Workspace,
     save_status: SaveStatus,
     home: Home,
@@ -707,6 +709,11 @@ impl App {
         self.settings.no_animation = !is_on;
     }
 
+    /// Says whether the screen has only ASCII characters. See [`Self::spell_keys`].
+    pub const fn set_ascii(&mut self, is_ascii: bool) {
+        self.is_ascii = is_ascii;
+    }
+
     /// Sets the input device, which decides whether texts name keys or a phone's buttons.
     pub const fn set_input_device(&mut self, device: InputDevice) {
         self.input_device = device;
@@ -853,6 +860,21 @@ impl App {
         lines.map(|line| StatusLine::new(line.topic, self.with_key_names(&line.text))).collect()
     }
 
+    /// Returns the names of `keys`, such as `↑↓`, as they are drawn. In ASCII, an arrow is spelled
+    /// out, because `<`, `>` and `v` are other keys.
+    pub fn spell_keys(&self, keys: &str) -> String {
+        const WORDS: [(&str, &str); 6] = [
+            ("↑↓", "Up/Down"),
+            ("←→", "Left/Right"),
+            ("↑", "Up"),
+            ("↓", "Down"),
+            ("←", "Left"),
+            ("→", "Right"),
+        ];
+        let words = if self.is_ascii { &WORDS[..] } else { &[] };
+        words.iter().fold(keys.to_owned(), |keys, (arrows, word)| keys.replace(arrows, word))
+    }
+
     /// Replaces each `<kbd>…</kbd>` in `text` with the name of that key.
     fn with_key_names(&self, text: &str) -> String {
         replace_keys(text, |key| self.name_of_key(key))
@@ -863,7 +885,7 @@ impl App {
     fn name_of_key(&self, key: Key) -> String {
         let (InputDevice::Touch, Some(command)) = (self.input_device, AppCommand::from_key(key))
         else {
-            return key.to_string();
+            return self.spell_keys(&key.to_string());
         };
         let on_screen = self.key_hints().into_iter().find(|hint| hint.key == key);
         let hint = on_screen.unwrap_or_else(|| KeyHint::new(command));

@@ -60,7 +60,16 @@ const COMMAND_LINE_EXAMPLES: &[(&str, &str)] = &[
 const COMMAND_LINE_FOOTER: &str =
     "Type these on the command line (:). `paxoscope help formats` has more.";
 
-pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+/// Returns the names of keys as they are drawn.
+type SpellKeys<'a> = &'a dyn Fn(&str) -> String;
+
+pub(super) fn draw(
+    page: HelpPage,
+    spell: SpellKeys<'_>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
     let [header, body] =
         Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).spacing(1).areas(area);
     let [title, tab_bar] =
@@ -72,7 +81,7 @@ pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer, clicks: &mut Cl
     let targets = HelpPage::VARIANTS.iter().copied().map(ClickTarget::HelpTab);
     clicks.extend(tab_areas(HelpPage::VARIANTS, TAB_GAP, tab_bar).zip(targets));
     match page {
-        HelpPage::Keys => draw_keys(body, buf),
+        HelpPage::Keys => draw_keys(spell, body, buf),
         HelpPage::Legend => definition_table(LEGEND).render(body, buf),
         HelpPage::Glossary => definition_table(GLOSSARY).render(body, buf),
         HelpPage::Actions => {
@@ -124,15 +133,15 @@ pub(super) fn spell_out_key(name: &str) -> String {
     words.to_owned()
 }
 
-fn draw_keys(area: Rect, buf: &mut Buffer) {
+fn draw_keys(spell: SpellKeys<'_>, area: Rect, buf: &mut Buffer) {
     if area.width < MIN_WIDTH_FOR_COLUMNS {
-        let lines = key_columns(area.width).into_iter().flatten().flatten();
+        let lines = key_columns(spell, area.width).into_iter().flatten().flatten();
         draw_lines(lines.chain(KEYS_FOOTER.map(Line::from)), area, buf);
         return;
     }
     let columns: [Rect; 3] = Layout::horizontal([Constraint::Fill(1); 3]).spacing(1).areas(area);
     let width = columns.iter().map(|column| column.width).min();
-    let groups = key_columns(width.unwrap_or(0));
+    let groups = key_columns(spell, width.unwrap_or(0));
     let spaced = groups.each_ref().map(|groups| groups.join(&Line::default()));
     let has_room = spaced.iter().all(|lines| lines.len() + KEYS_FOOTER.len() < area.height.into());
     let contents = if has_room { spaced } else { groups.map(|groups| groups.concat()) };
@@ -148,14 +157,14 @@ fn draw_keys(area: Rect, buf: &mut Buffer) {
 }
 
 /// Returns the groups of lines in the three columns of keys, each `width` columns wide.
-fn key_columns(width: u16) -> [Vec<Vec<Line<'static>>>; 3] {
+fn key_columns(spell: SpellKeys<'_>, width: u16) -> [Vec<Vec<Line<'static>>>; 3] {
     let mut columns: [Vec<_>; 3] = Default::default();
     let sections = key_help_rows().chunk_by(|(_, binding)| column_and_heading(binding.group));
     for ((column, heading), entries) in &sections {
         let mut lines = vec![heading_line(&heading, width)];
         lines.extend(entries.map(|(keys, binding)| {
             let style = if ESSENTIAL_KEYS.contains(&keys.as_str()) { ESSENTIAL } else { PLAIN };
-            Span::styled(format!("{keys:<KEY_WIDTH$} "), style.patch(BOLD))
+            Span::styled(format!("{:<KEY_WIDTH$} ", spell(&keys)), style.patch(BOLD))
                 + Span::styled(binding.help, style)
         }));
         columns[column].push(lines);
@@ -200,7 +209,7 @@ mod tests {
             (HelpPage::Actions, COMMAND_LINE_EXAMPLES),
         ] {
             let mut buf = Buffer::empty(Rect::new(0, 0, MIN_WIDTH_FOR_COLUMNS - 1, 22));
-            draw(page, buf.area, &mut buf, &mut Vec::new());
+            draw(page, &str::to_owned, buf.area, &mut buf, &mut Vec::new());
             let text = crate::tui::widgets::buffer_to_string(&buf);
             for (_, meaning) in entries {
                 assert!(text.contains(meaning), "{meaning}\n{text}");

@@ -37,16 +37,20 @@ pub(super) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAr
         [input_area, area] = split_off_hint_area(area, &hints);
         draw_input(overlay, input, input_area, buf);
     }
-    draw_hint_row(hints, area, buf, clicks);
+    draw_hint_row(app, hints, area, buf, clicks);
 }
 
 /// Draws as many `hints` as fit in one row. Help, quit and cancel are always shown, right-aligned.
 pub(super) fn draw_hint_row(
-    hints: Vec<KeyHint>,
+    app: &App,
+    mut hints: Vec<KeyHint>,
     area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
+    for hint in &mut hints {
+        hint.keys = app.spell_keys(&hint.keys);
+    }
     let is_narrow = area.width < MIN_WIDTH_FOR_USUAL_GAP;
     let (right, mut left): (Vec<_>, Vec<_>) = hints.into_iter().partition(is_always_shown);
     let [left_area, right_area] = split_off_hint_area(area, &right);
@@ -111,7 +115,7 @@ fn total_hints_width(hints: &[KeyHint], gap: u16) -> u16 {
 pub(super) fn draw_input(overlay: &Overlay, input: &TextInput, area: Rect, buf: &mut Buffer) {
     let (prompt, placeholder) = match overlay {
         Overlay::CommandLine(line) => (line.prompt(), line.default_input().unwrap_or_default()),
-        _ => ("/ ".to_owned(), "type to filter, ↑↓ to select".to_owned()),
+        _ => ("/ ".to_owned(), "type to filter, arrows to select".to_owned()),
     };
     let [prompt_area, field] =
         Layout::horizontal([Constraint::Length(display_width(&prompt)), Constraint::Fill(1)])

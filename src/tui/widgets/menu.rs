@@ -40,13 +40,14 @@ const EXPLANATION_ROWS: u16 = 4;
 const FAULT_GROUPS_PER_COLUMN: usize = 2;
 
 pub(super) fn draw_full_screen(
+    app: &App,
     overlay: &Overlay,
     area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
     if let Overlay::Help(help_overlay) = overlay {
-        help::draw(help_overlay.page(), area, buf, clicks);
+        help::draw(help_overlay.page(), &|keys| app.spell_keys(keys), area, buf, clicks);
     } else if let Some(list) = list_of(overlay, InputDevice::Keyboard) {
         let list_area = draw_details(overlay, area, buf);
         list.draw(list_area, buf, clicks);
@@ -136,6 +137,7 @@ fn draw_details(overlay: &Overlay, area: Rect, buf: &mut Buffer) -> Rect {
 
 /// Draws only the list, for touch screens, where a tap picks an entry immediately.
 pub(super) fn draw_for_touch_screen(
+    app: &App,
     overlay: &Overlay,
     area: Rect,
     buf: &mut Buffer,
@@ -143,7 +145,7 @@ pub(super) fn draw_for_touch_screen(
 ) {
     match list_of(overlay, InputDevice::Touch) {
         Some(list) => list.draw(area, buf, clicks),
-        None => draw_full_screen(overlay, area, buf, clicks),
+        None => draw_full_screen(app, overlay, area, buf, clicks),
     }
 }
 

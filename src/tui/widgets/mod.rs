@@ -148,7 +148,7 @@ fn draw_screen(app: &App, area: Rect, buf: &mut Buffer, state: &mut RenderState)
     match app.overlay() {
         Some(overlay) => {
             let body = body.centered_horizontally(Constraint::Max(MAX_MENU_WIDTH));
-            menu::draw_full_screen(overlay, body.inner(Margin::new(1, 0)), buf, clicks);
+            menu::draw_full_screen(app, overlay, body.inner(Margin::new(1, 0)), buf, clicks);
             status_lines::draw_notice(notice, text::nth_row(body, body.height - 1), buf);
         }
         None => screens::home::draw(app, body, buf, clicks),

@@ -27,7 +27,7 @@ use crate::tui::scene::{NarrationStyle, Scene, StatusLine, StatusLineTopic};
 const LABEL_WIDTH: u16 = "Last: ".len() as u16;
 /// Maximum number of rows that urgent lines add to the usual height.
 const MAX_EXTRA_ROWS: u16 = 3;
-const SCROLL_HINT: &str = "Press ↓ to read on.";
+const SCROLL_HINT: &str = "Press the down arrow to read on.";
 
 /// A status line, broken into rows.
 struct WrappedStatusLine {

@@ -240,7 +240,7 @@ fn draw_choices(choices: &[ChoiceRow], mut area: Rect, buf: &mut Buffer, clicks:
         [area, last_row] =
             Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
         shown = choices_in_sight(choices, area.as_size());
-        let marker = format!("+{} more (↑↓)", choices.len() - shown.len());
+        let marker = format!("+{} more (arrows)", choices.len() - shown.len());
         clicks.push((
             Rect { width: display_width(&marker), ..last_row },
             ClickTarget::Key(Key::Down),

@@ -195,3 +195,26 @@ fn name_of_a_server_after_a_refused_restart_saves_nothing() {
     tui.press("space r S 1 enter").shows("No node is down.");
     assert!(tui.app.overlay().is_none() && tui.step_number() == 1, "{}", tui.text());
 }
+
+#[test]
+fn in_ascii_an_arrow_key_is_not_named_like_another_key() {
+    let mut tui = sandbox();
+    tui.app.set_ascii(true);
+    tui.press("space").shows("[Left] back");
+    for keys in ["v >", "?", "esc o", "x", "esc j", "esc backspace", "9", "tab m", "q q"] {
+        let screen = tui.press(keys).text();
+        assert!(!screen.contains(['←', '↑', '↓']), "{screen}");
+    }
+}
+
+#[test]
+fn down_on_a_slide_names_the_keys_that_turn_the_page() {
+    Tui::lesson(&lesson("slides")).press("down").shows("To turn the page, press Space or PgDn.");
+}
+
+#[test]
+fn starting_over_and_erasing_have_one_name_each() {
+    let mut tui = Tui::lesson(&lesson("acceptors"));
+    tui.resize(160, 45).enter("j", "16").press("1").shows("[z] start over");
+    tui.press("?").shows("start over").press("esc j").does_not_show("Start over");
+}

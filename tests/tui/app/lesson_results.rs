@@ -281,7 +281,7 @@ fn question_that_is_opened_from_the_pseudocode_says_that_it_does_not_count() {
     let mut tui = Tui::lesson(&lesson("acceptors"));
     tui.enter("/", "What is the pseudocode of each role").pick("if b > ballot_num");
     assert!(tui.shows("doesn't count").frame().is_awaiting_answer());
-    tui.press("j").does_not_show("Start over");
+    tui.press("j").does_not_show("Erase work");
 }
 
 #[test]
@@ -290,7 +290,7 @@ fn lecture_with_a_question_can_be_started_over() {
     lecture.track = Some(LessonTrack::Lecture);
     let mut tui = Tui::lesson(&Arc::new(lecture));
     tui.click_on("Two.").press("z").shows("already answered");
-    tui.press("j").pick("Start over").press("y").does_not_show("already answered");
+    tui.press("j").pick("Erase work").press("y").does_not_show("already answered");
 }
 
 #[test]
@@ -458,7 +458,7 @@ fn next_student_can_start_over_after_a_confirmation() {
     assert_eq!(tui.saved_progress(), blank);
 
     play(&mut tui, "> > right j");
-    tui.pick("Start over").press("y");
+    tui.pick("Erase work").press("y");
     assert_eq!(tui.saved_progress(), blank);
 }
 

@@ -47,7 +47,7 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> UpdateResult {
         Ok(())
     })?;
     workspace.session_mut()?.set_choosing_messages_by_hand(true);
-    Ok(FollowUp::notice("Now press a message's number to deliver it, or select it with ↑ and ↓."))
+    Ok(FollowUp::notice("Now press a message's number to deliver it, or use the arrow keys."))
 }
 
 /// Applies `actions` to the open task, the sandbox or an experiment.

@@ -21,17 +21,21 @@ pub(crate) enum InputError {
     UnboundNonLatinLetter(Key),
     #[error("To {}, press f for the fault menu, and then {}.", .0.help, .0.key)]
     KeyNeedsFaultMenu(&'static KeyBinding),
-    #[error("To undo a step, press ←.")]
+    #[error("To undo a step, press <kbd>←</kbd>.")]
     KeyMistakenForUndo,
     #[error("{} {}", Self::KeyMistakenForUndo, Self::KeyNeedsFaultMenu(.0))]
     FaultKeyMistakenForUndo(&'static KeyBinding),
     #[error("{} is not available here.", describe_command(.0))]
     Unsupported(AppCommand),
+    #[error(
+        "To turn the page, press <kbd>Space</kbd> or <kbd>PgDn</kbd>. <kbd>PgUp</kbd> goes back."
+    )]
+    KeyMistakenForPageTurn,
     #[error("That needs a run. Open the sandbox, the slides or a lesson first.")]
     NoRun,
     #[error("Press Esc to close this first.")]
     OverlayIsOpen,
-    #[error("Press ← or → to change the value, Enter to apply it, or Esc to cancel.")]
+    #[error("The arrow keys change the value, Enter applies it, and Esc cancels.")]
     UnknownKeyInOptions,
 
     // Targets and the command line.
@@ -39,7 +43,7 @@ pub(crate) enum InputError {
     NodeWithoutAction,
     #[error("Type the node's full name: its letter and its number.")]
     IncompleteNodeName,
-    #[error("Nothing is selected. Type your choice, or select it with ↑ and ↓.")]
+    #[error("Nothing is selected. Type your choice, or select it with the arrow keys.")]
     NoTargetSelected,
     #[error("This cluster has no {0}.")]
     NoSuchNode(String),
@@ -47,7 +51,7 @@ pub(crate) enum InputError {
     NoTarget(&'static str),
     #[error(transparent)]
     ImpossibleChange(#[from] ImpossibleChange),
-    #[error("No message is numbered {0}. ↑ and ↓ reach every message.")]
+    #[error("No message is numbered {0}. The arrow keys reach every message.")]
     NoMessageWithDigit(char),
     #[error("That needs a message, not a node. Try again with the digit beside it.")]
     NameInsteadOfDigit,
@@ -171,7 +175,10 @@ impl InputError {
 }
 
 fn describe_command(command: &AppCommand) -> String {
-    let describe = |binding: &KeyBinding| format!("[{}] {}", binding.key_text(), binding.label);
+    let describe = |binding: &KeyBinding| match binding.key {
+        Key::Up | Key::Down | Key::Left | Key::Right => "That arrow key".to_owned(),
+        _ => format!("[{}] {}", binding.key_text(), binding.label),
+    };
     command.binding().map_or_else(|| "That".to_owned(), describe)
 }
 

@@ -83,7 +83,7 @@ const OTHER_BINDINGS: &[KeyBinding] = {
         bind(Key::Home,     Go(Move::First),                Step,     "first step",     "first step or page"),
         bind(Key::End,      Go(Move::Last),                 Step,     "last step",      "last step or page"),
         bind(Char('j'),     Open(Menu::Jump),               Step,     "jump",           "jump to a step"),
-        bind(Char('z'),     Go(Move::StartOver),            Step,     "reset",          "start over"),
+        bind(Char('z'),     Go(Move::StartOver),            Step,     "start over",     "start over"),
         bind(Char('H'),     Go(Move::Hint),                 General,  "hint",           "hint, then a step"),
         bind(Char('g'),     AppCommand::Autoplay,           Play,     "autoplay",       "autoplay, pause"),
         bind(Char('+'),     AppCommand::Faster,             Play,     "faster",         "faster"),

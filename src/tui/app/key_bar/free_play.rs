@@ -76,7 +76,7 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
         hints.extend((!play.is_playing()).then(|| KeyHint::new(AppCommand::Autoplay)));
         hints.push(KeyHint::new(AppCommand::Timed));
     }
-    hints.push(KeyHint::labeled(Move::StartOver, "start over"));
+    hints.push(KeyHint::new(Move::StartOver));
     let menus =
         [Menu::Submit, Menu::Options, Menu::Caption, Menu::Save, Menu::Jump, Menu::CommandLine];
     hints.extend(menus.map(KeyHint::new));

@@ -102,7 +102,7 @@ fn result_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     };
     hints.extend([
         KeyHint::for_digit_range(count.min(9), "revisit"),
-        KeyHint::labeled(Move::StartOver, "start over"),
+        KeyHint::labeled(Move::StartOver, "erase work"),
         KeyHint::new(Move::Up),
         back_hint(guide),
     ]);

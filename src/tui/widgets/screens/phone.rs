@@ -330,7 +330,7 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Phon
             };
             let size = Size::new(width, MAX_ROWS);
             let section = PhoneSection::render_wrappable(size, |area, buf, clicks| {
-                menu::draw_for_touch_screen(overlay, area, buf, clicks);
+                menu::draw_for_touch_screen(app, overlay, area, buf, clicks);
             });
             PhoneSection { has_short_buttons: matches!(overlay, Overlay::FaultMenu(_)), ..section }
         }

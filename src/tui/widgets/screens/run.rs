@@ -269,7 +269,7 @@ impl RunScreen<'_> {
             (None, None, PanelPlace::Hidden) => KeyHint::new(AppCommand::NextPanel),
             _ => return String::new(),
         };
-        hint_line(&hint).to_string()
+        self.app.spell_keys(&hint_line(&hint).to_string())
     }
 
     /// Draws the `hints` of the panel, and the key that closes it. Draws nothing while a menu or a
@@ -287,7 +287,7 @@ impl RunScreen<'_> {
         if self.panel_state.can_close() {
             hints.push(KeyHint::new(AppCommand::Cancel));
         }
-        key_bar::draw_hint_row(hints, row, buf, &mut state.clicks);
+        key_bar::draw_hint_row(self.app, hints, row, buf, &mut state.clicks);
     }
 
     /// Draws the text, and below it the boxes and the vote grid as far as they fit. Returns

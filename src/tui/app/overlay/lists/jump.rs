@@ -48,7 +48,7 @@ fn page_picker(guide: &Guide) -> Picker {
     // A lecture has no result, but it does remember the answers that the class gave.
     let is_saved = !matches!(guide.after_last_frame(), AfterLastFrame::CloseSession);
     if is_saved && guide.frames().iter().any(LessonFrame::is_exercise) {
-        entries.push(PickerEntry::new("Start over", AppCommand::AskToEraseLessonWork));
+        entries.push(PickerEntry::new("Erase work", AppCommand::AskToEraseLessonWork));
     }
     Picker::new("Jump to a page", entries).with_filtering_enabled().with_selected(selected)
 }

@@ -122,7 +122,7 @@ pub(crate) fn delete_run_picker(run: &SavedRun) -> Picker {
 /// Returns the question whether to erase the work in the open lesson.
 pub(crate) fn erase_lesson_work_picker() -> Picker {
     confirmation_picker(
-        "Erase the answers and solutions in this lesson, and start over?",
+        "Erase the answers and solutions in this lesson?",
         ("No, keep them", AppCommand::Cancel),
         ("Yes, erase them", AppCommand::EraseLessonWork),
     )

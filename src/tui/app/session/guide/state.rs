@@ -310,8 +310,8 @@ impl Guide {
                 None => self.go_to_start_of_page(self.frames().len() - 1),
             },
             Move::Digit(digit) => self.choose_digit(digit),
-            Move::Up => self.highlight_neighbor(CycleDirection::Previous, movement),
-            Move::Down => self.highlight_neighbor(CycleDirection::Next, movement),
+            Move::Up => self.highlight_neighbor(CycleDirection::Previous),
+            Move::Down => self.highlight_neighbor(CycleDirection::Next),
             Move::Hint => Err(InputError::Unsupported(movement.into())),
         }
     }
@@ -423,15 +423,11 @@ impl Guide {
         Ok(())
     }
 
-    fn highlight_neighbor(
-        &mut self,
-        direction: CycleDirection,
-        movement: Move,
-    ) -> Result<(), InputError> {
+    fn highlight_neighbor(&mut self, direction: CycleDirection) -> Result<(), InputError> {
         let selected = self.choice_state.selected(self.frame());
         let index = direction.next_selection(selected, self.choice_texts().len());
         self.choice_state =
-            ChoiceState::Highlighted(index.ok_or(InputError::Unsupported(movement.into()))?);
+            ChoiceState::Highlighted(index.ok_or(InputError::KeyMistakenForPageTurn)?);
         Ok(())
     }
 
