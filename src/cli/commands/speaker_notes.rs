@@ -92,7 +92,7 @@ impl NotesPublisher {
     /// Writes the notes of the lesson that is open in `app`, if they have changed.
     pub(super) fn publish(&mut self, app: &App) {
         let guide = app.workspace().sessions().first().and_then(Session::guide);
-        let notes = guide.map(notes_text);
+        let notes = guide.map(|guide| notes_text(guide, app.workspace().sessions()[1..].last()));
         if notes == self.last_published {
             return;
         }
@@ -114,8 +114,9 @@ fn notes_file() -> Option<PathBuf> {
 }
 
 /// Returns the page's title, the text on screen, the notes, the correct answer or the hints and
-/// the author's solution, and what the next click shows.
-fn notes_text(guide: &Guide) -> String {
+/// the author's solution, and what the next click shows. `covering` is the session that is on screen
+/// instead of the page, if any.
+fn notes_text(guide: &Guide, covering: Option<&Session>) -> String {
     let frame = guide.frame();
     let (page, pages) = (frame.page_spec(), &frame.lesson.pages);
     let mut parts = vec![format!("{} ({} of {})", page.title, frame.page, pages.len())];
@@ -135,9 +136,20 @@ fn notes_text(guide: &Guide) -> String {
         let steps = task.describe_steps(&solved.run, &solved.view);
         parts.push(format!("Solution, from the start: {}", steps.join(" ")));
     }
-    let next = guide.next_frame().map(|next| describe_next_frame(frame, next));
-    parts.push(format!("Next: {}", next.as_deref().unwrap_or("the end")));
+    if let Some(session) = covering {
+        parts.insert(0, describe_covering_session(session));
+    } else {
+        let next = guide.next_frame().map(|next| describe_next_frame(frame, next));
+        parts.push(format!("Next: {}", next.as_deref().unwrap_or("the end")));
+    }
     parts.join("\n\n")
+}
+
+/// Says how to get back from `session`. Each step changes this text, and so ends [`STRAY_KEY_ADVICE`].
+fn describe_covering_session(session: &Session) -> String {
+    let name = if session.guide().is_some() { "An FAQ entry" } else { "An experiment" };
+    let step = session.run().step_number();
+    format!("{name} is open, at step {step}. Press q in its window to return.")
 }
 
 /// Says what a click on `frame` shows, given the `next` frame.

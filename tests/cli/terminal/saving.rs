@@ -190,6 +190,23 @@ fn clicker_in_the_notes_window_is_told_which_window_to_click() {
 }
 
 #[test]
+fn notes_say_that_an_experiment_is_open_and_follow_its_steps() {
+    let data = tempdir().unwrap();
+    write_five_page_lesson(data.path());
+    let mut notes = Terminal::start(data.path(), &["slides", "--notes"]);
+    let mut lesson = open_lesson(data.path());
+    lesson.type_keys("eL0");
+    notes.wait_for("An experiment is open");
+    notes.type_keys(" ");
+    notes.wait_for("Click the window");
+    lesson.type_keys(" ");
+    notes.wait_until("the advice is gone", |notes| !notes.contents().contains("Click"));
+    assert!(!notes.contents().contains("Next:"));
+    lesson.type_keys("q");
+    notes.wait_for("Next: Page 2");
+}
+
+#[test]
 fn notes_announce_each_stage_of_a_page() {
     let text = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [
         Page(title: "Stages", say: "Words.", kind: Demo(stages: [
