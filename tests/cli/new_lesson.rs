@@ -355,3 +355,17 @@ fn walkthrough_to_a_question_hides_only_its_last_step_until_the_next_page() {
     lesson.press("space space").shows("A0 adopts").shows("1 of 2");
     lesson.press("space space space").shows("active: true").shows("1 of 2");
 }
+
+#[cfg(unix)]
+#[test]
+fn advised_command_names_the_file_in_a_way_that_a_shell_accepts() {
+    let directory = tempfile::tempdir().unwrap();
+    for name in ["week(1).ron", "Ann's $5.ron", "a&b.ron"] {
+        paxoscope(directory.path(), &["new-lesson", name]);
+        let advice = paxoscope(directory.path(), &["sandbox", name]).err;
+        let script =
+            format!("paxoscope() {{ printf %s \"$2\"; }}; {}", advice.split('`').nth(1).unwrap());
+        let output = std::process::Command::new("sh").args(["-c", &script]).output().unwrap();
+        assert_eq!(output.stdout, name.as_bytes(), "{advice}");
+    }
+}

@@ -58,7 +58,9 @@ pub(crate) fn run_app(
     let save_effects = app.take_effects_to_save_now();
     runner.perform_saves_now(&mut app, save_effects);
     if let Err(error) = runner.storage.close() {
-        print_error(&format!("your latest changes could not be saved: {error}"));
+        let place = storage::data_dir().map(|dir| format!(" in {}", file_io::display_path(&dir)));
+        let place = place.unwrap_or_default();
+        print_error(&format!("your latest changes could not be saved{place}: {error}"));
     }
     let exit_code = outcome?;
     print_results_of_unlisted_lessons(app.workspace().library())?;

@@ -375,13 +375,13 @@ fn save_is_retried_after_a_full_disk() {
     let id = Pid::from_raw(terminal.process_id() as i32);
     let limit = |current| prlimit(id, Resource::Fsize, Rlimit { current, maximum: None }).unwrap();
     limit(None);
-    terminal.wait_for("Saving works again.");
+    terminal.wait_for("Nothing is left unsaved.");
     assert_run_saved(&data);
     limit(Some(0));
     terminal.type_keys(":restart A2\r\x03");
     terminal.wait_for("Quit again");
     terminal.type_keys("\x03");
-    assert!(terminal.assert_exits_with(0).contains("could not be saved"));
+    assert!(terminal.assert_exits_with(0).contains("could not be saved in /"));
     assert_run_saved(&data);
 }
 

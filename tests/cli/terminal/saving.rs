@@ -314,7 +314,7 @@ fn two_windows_that_save_at_once_keep_each_others_solutions() {
     }
     drop(lock);
     for window in [&first, &second] {
-        window.wait_for("Saving works again.");
+        window.wait_for("Nothing is left unsaved.");
     }
     assert_eq!(solved_tasks(data.path()), ["First", "Second"]);
 }
@@ -337,7 +337,7 @@ fn stalled_disk_is_reported_and_blocks_neither_saving_elsewhere_nor_quitting() {
     terminal.type_keys("\x03");
     terminal.wait_for("Quit again");
     terminal.type_keys("\x03");
-    assert!(terminal.assert_exits_with(0).contains("could not be saved"));
+    assert!(terminal.assert_exits_with(0).contains("could not be saved in /"));
 }
 
 #[test]
@@ -370,7 +370,7 @@ fn second_attempt_to_quit_succeeds_while_autoplay_changes_the_run() {
     let at_warning = terminal.contents();
     terminal.wait_until("the run has changed", |terminal| terminal.contents() != at_warning);
     terminal.type_keys("\x03");
-    assert!(terminal.assert_exits_with(0).contains("could not be saved"));
+    assert!(terminal.assert_exits_with(0).contains("could not be saved in /"));
 }
 
 #[test]

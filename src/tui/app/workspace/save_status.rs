@@ -35,7 +35,7 @@ impl SaveStatus {
         self.has_just_warned = false;
     }
 
-    /// Records a new `error`, or with `None` that saving works again. Returns what to tell the
+    /// Records a new `error`, or with `None` that all changes are saved. Returns what to tell the
     /// user.
     pub(crate) fn update_error(&mut self, error: Option<String>) -> Option<String> {
         self.error = error;
@@ -45,7 +45,8 @@ impl SaveStatus {
             Some(error) => Some(format!("Can't save: {error}. Paxoscope will keep trying.")),
             None => {
                 self.has_just_warned = false;
-                Some("Saving works again.".to_owned())
+                // The user may only have deleted the run that couldn't be saved.
+                Some("Nothing is left unsaved.".to_owned())
             }
         }
     }
