@@ -158,6 +158,20 @@ pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String>
     Some(format!("{name} is chosen, but no replica knows that yet. {leader} proposes it again."))
 }
 
+/// Returns a note for a run without a next step, if a running replica is behind and cut off.
+pub(crate) fn missed_decision_note(world: &World) -> Option<String> {
+    let leader = world.current_leader()?.id;
+    let highest_slot_out = world.most_advanced_replica().slot_out;
+    let mut running = world.replicas().iter().filter(|node| node.up).map(|node| &node.state);
+    let replica = running.find(|replica| {
+        replica.slot_out < highest_slot_out && !world.can_exchange_messages(leader, replica.id)
+    })?;
+    Some(format!(
+        "{} lacks slot {}'s decision, and is cut off from {leader}.",
+        replica.id, replica.slot_out
+    ))
+}
+
 /// Returns a note if a running replica has missed a decision, and won't notice until the next one.
 pub(crate) fn lagging_replica_note(world: &World) -> Option<String> {
     if world.deliverable_messages().next().is_some() {

@@ -212,11 +212,13 @@ impl<'a> Scene<'a> {
 }
 
 /// Returns the picture for an item of the home menu, with only the messages that the last step
-/// sent.
+/// sent to its boxes.
 pub fn home_menu_picture<'a>(input: &SceneInput<'a>) -> ClusterPicture<'a> {
     let story = Story { subject: None, ..Story::of(input).for_figure(false) };
     let mut picture = picture(input, &story);
-    picture.messages.retain(|message| message.is_just_sent);
+    picture
+        .messages
+        .retain(|message| message.is_just_sent && input.view.shows_process(message.envelope.to));
     picture
 }
 

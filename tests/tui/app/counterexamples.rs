@@ -48,6 +48,7 @@ fn counterexample_of_every_bug_shows_its_harm_and_the_replay_names_the_broken_ru
         tui.shows("[F]").press("F end");
         let caption = tui.run_tree().caption().unwrap();
         assert!(caption.contains(bug.violated_rule()), "{bug}: {caption}");
+        tui.shows("Last: ");
     }
 }
 

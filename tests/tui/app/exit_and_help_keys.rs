@@ -146,7 +146,7 @@ fn guesses_for_undo_and_help_name_the_right_key() {
 #[test]
 fn search_for_a_feature_names_its_key() {
     for (query, key) in [
-        ("undo", "`←`"),
+        ("undo", "left arrow"),
         ("save", "`S`"),
         ("quit", "`q`"),
         ("help", "`?`"),

@@ -307,3 +307,15 @@ fn common_questions_in_a_students_words_list_their_entry_first() {
     let misses: Vec<_> = hits.iter().filter(|(_, title, first)| title != first).collect();
     assert!(misses.is_empty(), "{misses:#?}");
 }
+
+#[test]
+fn first_hit_answers_three_common_questions() {
+    for (query, answer) in [
+        ("does the prepare message carry the value", "only a ballot"),
+        ("can this happen", "Can the acceptors be in this state?"),
+        ("why does Paxos work", "Why is Paxos safe?"),
+    ] {
+        let detail = picker(&search(query)).selected_detail();
+        assert!(detail.contains(answer), "{query}: {detail}");
+    }
+}

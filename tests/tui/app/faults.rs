@@ -181,7 +181,7 @@ fn bug_violates_agreement_and_the_replay_without_it_does_not() {
     tui.does_not_show("✓ safe  ");
 
     tui.press("F").shows("Replay without the bug");
-    tui.press("end").shows("rule that the original step broke");
+    tui.press("end").shows("The rule: a new leader");
     assert!(tui.run_tree().state().monitor.ever_violated_invariants().is_empty());
     assert_eq!(tui.press("q").run_tree().history().chosen_commands_in_slot(Slot(1)).count(), 2);
 }

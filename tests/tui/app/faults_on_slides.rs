@@ -187,3 +187,8 @@ fn run_that_is_found_from_a_slide_shows_what_an_experiment_on_it_shows() {
     );
     tui.shows("thinks it's active").shows("accepted by");
 }
+
+#[test]
+fn end_of_an_experiment_names_a_replica_that_is_cut_off_from_the_decision() {
+    slide(32, 1).apply("partition R1").press("> > >").shows("R1 lacks slot 1's decision");
+}

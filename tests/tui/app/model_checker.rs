@@ -492,13 +492,13 @@ fn running_search_shows_its_progress() {
 fn notice_that_is_taller_than_the_screen_can_be_read_to_its_end() {
     let mut tui = sandbox();
     tui.app.notify((1..=30).map(|number| format!("Line {number}.")).join("\n"));
-    tui.resize(80, 24).shows("Line 14.").shows("Press ↓");
+    tui.resize(80, 24).shows("Line 14.").shows("Press the down arrow");
     for _ in 0..30 {
         tui.redraw().press("down");
     }
     tui.shows("Line 16.").shows("Line 30.");
-    tui.does_not_show("Press ↓");
-    tui.press("up").shows("Line 15.").shows("Press ↓");
+    tui.does_not_show("Press the down arrow");
+    tui.press("up").shows("Line 15.").shows("Press the down arrow");
     tui.press("space").does_not_show("Line 15.");
 }
 

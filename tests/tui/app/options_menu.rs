@@ -138,5 +138,5 @@ fn back_off_that_is_changed_and_changed_back_keeps_a_duel_that_was_just_picked()
 
 #[test]
 fn typing_a_number_names_the_keys_that_change_the_value() {
-    Tui::sandbox(Cluster::default()).press("o 5").shows("Press ← or → to change the value");
+    Tui::sandbox(Cluster::default()).press("o 5").shows("The arrow keys change the value");
 }

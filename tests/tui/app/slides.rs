@@ -359,3 +359,9 @@ fn slides_keep_what_the_lecture_says_about_the_two_papers() {
     slides().enter("j", "4").shows("simpler").shows("Paxos Made Simple");
     slides().enter("j", "29").repeat("page-down", 3).shows("the paper suggests");
 }
+
+#[test]
+fn preview_of_the_slides_has_no_message_to_a_hidden_acceptor() {
+    let screen = Tui::home(Vec::new()).press("down down").shows("▸ [3] Slides").text();
+    assert_eq!(screen.matches("p2a").count(), 1, "{screen}");
+}

@@ -185,7 +185,7 @@ fn takeover_of_several_slots_names_their_commands_the_winning_ballot_and_the_fre
     tui.apply("elect L1 1; phase1 L1 A0 A2 A1; phase2 L1 4 A0; phase2 L1 5 A1");
     tui.apply("elect L2 2; phase1 L2 A1 A0");
     tui.shows("It must propose v1 for slot 2, v2 for slot 4 and v2 for slot 5.");
-    tui.shows("Slots 1 and 3 are free. In slot 4, v2 (1.1) beats v3 (0.0).");
+    tui.shows("Slots 1 and 3 look free. In slot 4, v2 (1.1) beats v3 (0.0).");
 }
 
 #[test]
@@ -193,7 +193,7 @@ fn takeover_that_replaces_a_command_names_the_other_slots_in_a_note() {
     let mut tui = sandbox_after("propose L0 1 v1; propose L0 2 v2; elect L0; deliver all");
     tui.apply("propose L1 2 v3; propose L1 3 v4; elect L1; phase1 L1 A0 A1");
     tui.shows("It must propose v2, not v3, because A1 reported ⟨0.0, 2, v2⟩.");
-    tui.shows("Slot 3 is free. L1 must also propose v1 for slot 1.");
+    tui.shows("Slot 3 looks free. L1 must also propose v1 for slot 1.");
 }
 
 #[test]
@@ -201,14 +201,14 @@ fn takeover_note_shortens_its_list_to_fit_one_row() {
     let mut tui = sandbox_after("propose L0 1 v1; propose L0 2 v2; propose L0 3 v3");
     tui.apply("propose L0 5 v4; elect L0; deliver all");
     tui.apply("propose L1 5 v5; elect L1; phase1 L1 A0 A1");
-    tui.shows("Slot 4 is free. L1 must also propose ⟨1, v1⟩, ⟨2, v2⟩ and ⟨3, v3⟩.");
+    tui.shows("Slot 4 looks free. L1 must also propose ⟨1, v1⟩, ⟨2, v2⟩ and ⟨3, v3⟩.");
 }
 
 #[test]
 fn command_that_is_proposed_for_two_free_slots_is_not_listed_twice() {
     let mut tui = sandbox_after("propose L0 1 v1; elect L0; deliver all");
     tui.apply("propose L1 2 v3; propose L1 3 v3; elect L1; phase1 L1 A0 A1");
-    tui.shows("Slots 2 and 3 are free.").does_not_show("v3 and v3");
+    tui.shows("Slots 2 and 3 look free.").does_not_show("v3 and v3");
 }
 
 #[test]

@@ -414,7 +414,8 @@ pub(crate) fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     Some(first_fitting_narration(notes))
 }
 
-/// Says which of `slots` are free, meaning that phase 1 has reported no vote for them.
+/// Says for which of `slots` phase 1 has reported no vote. The leader is free to propose anything
+/// there, but a higher ballot may have filled them since.
 fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Option<String> {
     let reported: BTreeSet<_> =
         takeover.forced.iter().map(|proposal| proposal.highest_vote.slot).collect();
@@ -422,9 +423,9 @@ fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Opti
     let free = slots.filter(|slot| !reported.contains(slot));
     Some(match &free.take(MAX_LISTED + 1).collect_vec()[..] {
         [] => return None,
-        [only] => format!("Slot {only} is free."),
-        many if many.len() > MAX_LISTED => "All unreported slots are free.".to_owned(),
-        few => format!("Slots {} are free.", join_with_and(few)),
+        [only] => format!("Slot {only} looks free."),
+        many if many.len() > MAX_LISTED => "All unreported slots look free.".to_owned(),
+        few => format!("Slots {} look free.", join_with_and(few)),
     })
 }
 

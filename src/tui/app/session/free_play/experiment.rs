@@ -114,10 +114,7 @@ pub(crate) fn replay_without_bug(
 ) -> Result<FreePlay, InputError> {
     let replay = BugFreeReplayPlan::new(run).ok_or(InputError::NoStepAffectedByBug)?;
     let mut plan = Plan::queued(replay.actions);
-    plan.append_to_last_caption(&format!(
-        "The rule that the original step broke: {}.",
-        replay.restored_rule
-    ));
+    plan.append_to_last_caption(&format!("The rule: {}.", replay.restored_rule));
     let mut view = view.clone();
     view.reveal_everything();
     let origin =

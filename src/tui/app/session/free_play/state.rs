@@ -11,7 +11,7 @@ use super::origin::Origin;
 use super::stepper::Stepper;
 use super::unsafe_setting::UnsafeSetting;
 use super::visibility::Visibility;
-use crate::engine::narration::ViewOptions;
+use crate::engine::narration::{ViewOptions, missed_decision_note};
 use crate::engine::sim::{Action, CommandSubmissionMode, TimingSettings};
 use crate::engine::timeline::{RunTree, TreeNodeId};
 use crate::tui::app::input::InputError;
@@ -220,7 +220,9 @@ impl FreePlay {
     }
 
     pub(super) fn why_no_next_step(&self) -> String {
-        explain_stall(&self.scene_input()).unwrap_or_else(|| "Nothing is left to do.".to_owned())
+        explain_stall(&self.scene_input())
+            .or_else(|| missed_decision_note(self.run().world()))
+            .unwrap_or_else(|| "Nothing is left to do.".to_owned())
     }
 
     /// Takes the step that the "Next:" status line announces.
