@@ -82,6 +82,7 @@ fn what_a_page_cannot_show_loads_as_typed_and_is_refused_by_the_check() {
         ("<div>a</div>", "HTML"),
         ("proposals[s](c)", "full address"),
         ("2*f+1 of 3*f+1", "formula"),
+        ("(a+b)*(c+d) and (a-b)*(c-d)", "formula"),
         ("an `open one", "backtick is never closed"),
         ("an **open one", "`**` is never closed"),
         ("**选票。**然后", "`**` is never closed"),
@@ -92,6 +93,9 @@ fn what_a_page_cannot_show_loads_as_typed_and_is_refused_by_the_check() {
     }
     let page = r#"Page(title: "T", say: "Steps:\n    1. One\n\nDone.")"#;
     assert!(errors_of_page(page).contains("part of the line above"));
+    assert!(errors_of_page(r#"Page(title: "T", say: "Then:\n2. Two")"#).contains("blank line"));
+    assert!(errors_of_page(r#"Page(title: "T", say: "[1]: https://a.b")"#).contains("never used"));
+    assert_eq!(errors_of_page(r#"Page(title: "T", say: "See [1].\n\n[1]: https://a.b")"#), "");
 }
 
 #[test]

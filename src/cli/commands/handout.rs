@@ -16,7 +16,7 @@ use crate::engine::protocol::{OnDuplicateRequest, ProtocolOptions};
 use crate::engine::sim::{ActionKind, Notation};
 use crate::engine::wording::format_count;
 use crate::lesson::format::{
-    Lesson, PagePanel, inline_markdown_to_html, join_markdown, markdown_to_html,
+    Lesson, Page, PageKind, PagePanel, inline_markdown_to_html, join_markdown, markdown_to_html,
 };
 use crate::lesson::{FrameKind, LessonFrame, Task, pseudocode_with_lesson_links};
 use crate::tui::app::Session;
@@ -70,7 +70,7 @@ fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
     if audience == Audience::Student
         && let Some(frame) = session.frame()
     {
-        session = Session::lesson(&Arc::new(without_steps_before_tasks(&frame.lesson)))?;
+        session = Session::lesson(&Arc::new(without_inherited_answers(&frame.lesson)))?;
     }
     // Only a lesson's session has a guide, which holds the frames.
     let Some(frames) = session.guide().map(|guide| guide.frames().to_vec()) else {
@@ -82,14 +82,17 @@ fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
     Ok(render_lesson_html(&mut session, &frames, audience))
 }
 
-/// Returns `lesson` with no narration or marks for a step that a task inherits from an earlier page.
-/// That step may be the answer to a question.
-fn without_steps_before_tasks(lesson: &Lesson) -> Lesson {
-    let mut lesson = lesson.clone();
-    for page in &mut lesson.pages {
-        page.hides_last_step |= page.task().is_some() && page.setup.is_empty();
+/// Returns `lesson` with no narration or marks for a step that a task inherits from a question or
+/// another task, because that step is their answer.
+fn without_inherited_answers(lesson: &Lesson) -> Lesson {
+    let mut copy = lesson.clone();
+    for (index, page) in copy.pages.iter_mut().enumerate() {
+        let mut earlier = lesson.page_ancestry(index).skip(1).map(|index| &lesson.pages[index]);
+        let follows_exercise =
+            earlier.find(|page| page.kind != PageKind::Text).is_some_and(Page::is_exercise);
+        page.hides_last_step |= page.task().is_some() && page.setup.is_empty() && follows_exercise;
     }
-    lesson
+    copy
 }
 
 fn pseudocode_handout() -> String {

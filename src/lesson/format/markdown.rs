@@ -1,6 +1,6 @@
 //! The Markdown of lessons: `CommonMark`, as far as a terminal can show it.
 //!
-//! A page can show emphasis, code, lists and links. Anything else, such as a heading or HTML, is
+//! A page can show emphasis, code, lists and links. Another element, such as a heading, is
 //! shown as it was typed, and is a [`MarkdownProblem`] for `paxoscope check`. The screen and the
 //! handouts both start from [`shown_events`], so they agree.
 
@@ -39,7 +39,9 @@ pub struct Paragraph {
 /// Markdown that a page would not show as its author intended. It says what to write instead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub(crate) enum MarkdownProblem {
-    #[error("a page can't show a heading; write `**Heading**`, or start a new page")]
+    #[error(
+        "a page can't show a heading; write `**Heading**` and a blank line, or start a new page"
+    )]
     Heading,
     #[error(
         "a page can't show a quotation; use quotation marks, or put a `>` sign between backticks"
@@ -58,9 +60,11 @@ pub(crate) enum MarkdownProblem {
     #[error("a `*` within a word starts emphasis; put a formula between backticks")]
     StarInWord,
     #[error(
-        "this list is read as part of the line above; indent it like the other lines of the text"
+        "this list is read as part of the line above; put a blank line before it, and indent it like the rest"
     )]
-    IndentedList,
+    RunOnList,
+    #[error("this defines a link that is never used, and is not shown; remove the colon")]
+    UnusedLink,
     #[error("a backtick is never closed; write code as in `slot_in`")]
     UnclosedBacktick,
     #[error(
@@ -141,7 +145,6 @@ pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, &st
     for (event, range) in events_with_ranges(text) {
         let (before, rest) = text.split_at(range.start);
         let is_literal = is_in_code || before.ends_with('\\');
-        let is_item = || ["- ", "* ", "1. "].iter().any(|item| rest.trim_start().starts_with(item));
         let problem = match event {
             Event::Start(Tag::CodeBlock(_)) | Event::End(TagEnd::CodeBlock) => {
                 is_in_code = !is_in_code;
@@ -149,15 +152,36 @@ pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, &st
             }
             Event::Text(_) if is_literal => None,
             Event::Text(_) if rest.starts_with('`') => Some(MarkdownProblem::UnclosedBacktick),
-            Event::Text(_) if rest.starts_with("**") => Some(MarkdownProblem::UnclosedBold),
-            Event::SoftBreak if is_item() => Some(MarkdownProblem::IndentedList),
+            Event::Text(text) if rest.starts_with("**") || text.contains("**") => {
+                Some(MarkdownProblem::UnclosedBold)
+            }
+            Event::SoftBreak if starts_with_list_marker(rest) => Some(MarkdownProblem::RunOnList),
             _ => why_unsupported(&event, before),
         };
         if let Some(problem) = problem {
             return Some((problem, rest.trim_start().lines().next().unwrap_or_default()));
         }
     }
-    None
+    Some((MarkdownProblem::UnusedLink, unused_link_definition(text)?))
+}
+
+fn starts_with_list_marker(text: &str) -> bool {
+    let word = text.split_whitespace().next().unwrap_or_default();
+    let number = word.strip_suffix(['.', ')']);
+    ["-", "*"].contains(&word) || number.is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
+/// Returns the first line such as `[1]: https://example.org` that no link refers to.
+fn unused_link_definition(text: &str) -> Option<&str> {
+    let mut parser = Parser::new(text);
+    let address_of = |event| match event {
+        Event::Start(Tag::Link { dest_url, .. }) => Some(dest_url),
+        _ => None,
+    };
+    let addresses = parser.by_ref().filter_map(address_of).collect_vec();
+    let definitions = parser.reference_definitions().iter().map(|(_, definition)| definition);
+    let unused = definitions.filter(|definition| !addresses.contains(&definition.dest));
+    text.get(unused.min_by_key(|definition| definition.span.start)?.span.clone())
 }
 
 /// Returns the Markdown that has `line` as its only paragraph.
@@ -180,7 +204,8 @@ fn events_with_ranges(text: &str) -> impl Iterator<Item = (Event<'_>, Range<usiz
 
 /// Returns why a page can't show the element that `event` starts. `before` is the text up to there.
 fn why_unsupported(event: &Event<'_>, before: &str) -> Option<MarkdownProblem> {
-    let is_in_word = before.ends_with(|char: char| char.is_ascii_alphanumeric());
+    let is_in_word =
+        before.ends_with(|char: char| char.is_ascii_alphanumeric() || ")]".contains(char));
     match event {
         Event::Start(Tag::Heading { .. }) => Some(MarkdownProblem::Heading),
         Event::Start(Tag::BlockQuote(_)) => Some(MarkdownProblem::Quotation),
@@ -221,7 +246,8 @@ fn shown_events(text: &str) -> Vec<Event<'_>> {
             }
             Event::SoftBreak => shown.push(Event::Text(" ".into())),
             Event::Start(Tag::Link { link_type, dest_url, id, .. }) => {
-                let shows_address = matches!(link_type, LinkType::Autolink | LinkType::Email);
+                let shows_address =
+                    text[range].trim_start_matches(['<', '[']).starts_with(&*dest_url);
                 address = (!shows_address).then(|| printable_text(&format!(" ({dest_url})")));
                 shown.push(Event::Start(Tag::Link { link_type, dest_url, id, title: "".into() }));
             }
@@ -297,7 +323,7 @@ impl ParagraphBuilder {
         let is_italic = self.italic_depth > 0;
         match self.spans.last_mut() {
             Some(span) if (span.is_bold, span.is_italic) == (is_bold, is_italic) => {
-                span.text += text
+                span.text += text;
             }
             _ => self.spans.push(StyledSpan { text: text.to_owned(), is_bold, is_italic }),
         }

@@ -12,7 +12,7 @@ pub use markdown::{
     Paragraph, StyledSpan, escape_markdown, inline_markdown_to_html, join_markdown,
     markdown_to_html, parse_markdown, strip_inline_markdown, strip_markdown,
 };
-pub(super) use markdown::{as_inline, first_markdown_problem};
+pub(crate) use markdown::{as_inline, first_markdown_problem};
 pub use page::{
     ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LessonText, MarkdownText, NewRunSpec,
     Page, PageKind, PagePanel, PageStart, QuestionSpec, SlotStripSpec, TaskSpec, TimedPartSpec,

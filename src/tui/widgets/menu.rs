@@ -20,7 +20,9 @@ use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use super::key_bar::draw_input;
 use super::status_lines::style_status_text;
-use super::text::{display_width, draw_lines, heading_line, markdown_rows, wrap_line};
+use super::text::{
+    display_width, draw_lines, heading_line, markdown_rows_with_tight_lists, wrap_line,
+};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{ClickAreas, help, popup};
 use crate::engine::wording::truncate;
@@ -130,7 +132,7 @@ fn draw_details(overlay: &Overlay, area: Rect, buf: &mut Buffer) -> Rect {
     let block = Block::new().borders(Borders::LEFT).padding(Padding::left(1));
     let text_area = block.inner(detail_area);
     block.border_style(DIM).render(detail_area, buf);
-    let rows = markdown_rows(&picker.selected_detail(), text_area.width, 0);
+    let rows = markdown_rows_with_tight_lists(&picker.selected_detail(), text_area.width);
     draw_lines(rows, text_area, buf);
     list_area
 }

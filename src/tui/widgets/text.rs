@@ -22,7 +22,7 @@ use super::theme::{BOLD, CommandColors, DIM, PLAIN};
 use crate::engine::protocol::{Ballot, LeaderId, ProcessId};
 use crate::engine::sim::{Envelope, Notation};
 use crate::engine::wording::{first_that_fits, truncate};
-use crate::lesson::format::{StyledSpan, parse_markdown};
+use crate::lesson::format::{Paragraph, StyledSpan, parse_markdown};
 use crate::tui::scene::picture::Rejection;
 
 /// The marker of a list item.
@@ -92,18 +92,32 @@ pub(super) fn tab_areas<T: Display>(tabs: &[T], gap: u16, row: Rect) -> impl Ite
 /// Breaks `markdown` into rows of `width` columns, with `gap` blank rows
 /// between its paragraphs.
 pub(super) fn markdown_rows(markdown: &str, width: u16, gap: u16) -> Vec<Line<'static>> {
-    let paragraphs = parse_markdown(markdown).into_iter().map(|paragraph| {
-        let marker = paragraph.marker.replace("- ", BULLET);
-        let indent = display_width(&marker);
-        let text = paragraph_to_line(&paragraph.spans);
-        let mut rows = wrap_line(&text, width.saturating_sub(indent));
-        let prefixes = chain([marker], repeat(" ".repeat(indent.into())));
-        for (row, prefix) in rows.iter_mut().zip(prefixes) {
-            row.spans.insert(0, prefix.into());
-        }
-        rows
-    });
+    let paragraphs =
+        parse_markdown(markdown).into_iter().map(|paragraph| paragraph_rows(&paragraph, width));
     Itertools::intersperse(paragraphs, vec![Line::default(); gap.into()]).concat()
+}
+
+/// Like [`markdown_rows`] with a gap of one row, but with none before the items of a list.
+pub(super) fn markdown_rows_with_tight_lists(markdown: &str, width: u16) -> Vec<Line<'static>> {
+    let mut rows = Vec::new();
+    for paragraph in parse_markdown(markdown) {
+        if paragraph.marker.is_empty() && !rows.is_empty() {
+            rows.push(Line::default());
+        }
+        rows.extend(paragraph_rows(&paragraph, width));
+    }
+    rows
+}
+
+fn paragraph_rows(paragraph: &Paragraph, width: u16) -> Vec<Line<'static>> {
+    let marker = paragraph.marker.replace("- ", BULLET);
+    let indent = display_width(&marker);
+    let mut rows = wrap_line(&paragraph_to_line(&paragraph.spans), width.saturating_sub(indent));
+    let prefixes = chain([marker], repeat(" ".repeat(indent.into())));
+    for (row, prefix) in rows.iter_mut().zip(prefixes) {
+        row.spans.insert(0, prefix.into());
+    }
+    rows
 }
 
 /// Converts a paragraph of Markdown into a line.
@@ -123,7 +137,9 @@ pub(super) fn wrap_line(line: &Line<'_>, width: u16) -> Vec<Line<'static>> {
         line.iter().flat_map(|span| span.content.chars().map(|char| (char, span.style)));
     let options = wrap_options(width).word_splitter(WordSplitter::NoHyphenation);
     let mut rows = Vec::new();
-    for row in textwrap::wrap(&line.to_string(), options) {
+    // `to_string` would drop the newlines of a block of code.
+    let text: String = line.iter().map(|span| &*span.content).collect();
+    for row in textwrap::wrap(&text, options) {
         // `find` skips the spaces that wrapping dropped at the end of the previous row.
         let style_of = |char: &char| {
             styled_chars.find(|(original, _)| original == char).map(|(_, style)| style)
@@ -248,10 +264,12 @@ pub(super) fn junction_symbol(sides: Borders) -> &'static str {
 // `section 4.1` and `1.5 s` are not ballots. Nor is the quoted value `“1.1”`.
 
 /// The words that make the number after them a reference.
-const REFERENCE_WORDS: [&str; 5] = ["section", "sections", "figure", "figures", "§"];
+const REFERENCE_WORDS: [&str; 11] = [
+    "chapter", "exercise", "lab", "step", "table", "fig.", "section", "sections", "figure",
+    "figures", "§",
+];
 /// The words that make the number before them a quantity.
-const UNITS: [&str; 10] =
-    ["s", "ms", "second", "seconds", "minutes", "hours", "MB", "GB", "per", "%"];
+const UNITS: [&str; 10] = ["s", "ms", "sec", "seconds", "minutes", "hours", "MB", "GB", "per", "%"];
 
 /// Colors the marked commands, ballots and leaders in `text`. The rest gets `style`.
 pub(super) fn highlight_notation(text: &str, style: Style) -> Line<'static> {

@@ -108,7 +108,7 @@ fn lesson_entries(lesson: &Arc<Lesson>) -> Vec<PickerEntry> {
         vec![PickerEntry::new(format!("Lesson: {title}"), open(1)).with_detail(detail)];
     for (page, number) in lesson.pages.iter().zip(1..) {
         if page.question().is_none() && page.task().is_none() && !page.say.is_empty() {
-            let detail = format!("{}\n\nFrom \"{title}\".", page.say);
+            let detail = format!("{}\n\nFrom \"{}\".", page.say, escape_markdown(title));
             let entry = PickerEntry::new(format!("Page: {}", page.title), open(number));
             entries.push(entry.with_detail(detail));
         }
