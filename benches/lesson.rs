@@ -23,7 +23,7 @@ fn main() {
     let mut app = App::showing(session);
     let mut slowest = Duration::ZERO;
     let mut largest_plot = steps_and_frame(&app);
-    while !app.did_last_operation_fail() {
+    while !app.was_last_input_refused() {
         slowest = slowest.max(time_keys(&mut app, "page-down"));
         largest_plot = largest_plot.max(steps_and_frame(&app));
     }

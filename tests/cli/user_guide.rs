@@ -54,7 +54,7 @@ fn colon_examples_can_be_pasted_whether_or_not_the_prompt_is_open() {
     for (line, keys) in documented_lines_starting_with(":").iter().cartesian_product(["", ":"]) {
         let mut tui = Tui::of(Session::default_sandbox());
         tui.enter(keys, line);
-        assert!(!tui.app.did_last_operation_fail(), "{}", tui.text());
+        assert!(!tui.app.was_last_input_refused(), "{}", tui.text());
         if line.contains("reach") {
             let verdict = tui.verdict_or_error();
             assert!(verdict.starts_with("Yes") || verdict.starts_with("No."), "{verdict}");

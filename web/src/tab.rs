@@ -10,8 +10,8 @@ use std::time::Duration;
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::lesson::format::{Lesson, is_lesson_source};
 use paxoscope::tui::app::{
-    App, ClickTarget, ContentLibrary, Effect, InputDevice, LaunchSettings, SaveData, SaveFileKey,
-    Session,
+    App, ClickTarget, ContentLibrary, Effect, EffectOutcome, InputDevice, LaunchSettings, SaveData,
+    SaveFileKey, Session,
 };
 use serde::Serialize;
 
@@ -104,11 +104,12 @@ impl Tab {
         let is_open_file_event = matches!(event, Event::OpenFile { .. });
         let previous_link = self.link_to_open_work();
         let (previous_frame, previous_step) = (self.frame_index(), self.step_number());
-        match self.dispatch(event) {
+        let result = self.dispatch(event);
+        let has_opened_file = is_open_file_event && result.is_ok();
+        match result {
             Ok(effects) => self.perform(effects),
             Err(error) => self.app.notify(error.to_string()),
         }
-        let has_opened_file = is_open_file_event && !self.app.did_last_operation_fail();
         let history =
             if has_opened_file || is_key_or_click && self.link_to_open_work() != previous_link {
                 Some(self.push_history_entry())
@@ -229,11 +230,9 @@ impl Tab {
             }
             Event::Navigate(entry) => return self.navigate(entry),
             Event::OpenFile { name, text } => {
-                let mut effects = self.open_file(&name, &text);
-                if !self.app.did_last_operation_fail() {
-                    // A reload can't read the file again.
-                    effects.extend(self.app.save_even_if_unchanged());
-                }
+                let mut effects = self.open_file(&name, &text)?;
+                // A reload can't read the file again.
+                effects.extend(self.app.save_even_if_unchanged());
                 return Ok(effects);
             }
             Event::TabHidden => return Ok(self.app.take_effects_to_save_now()),
@@ -281,12 +280,11 @@ impl Tab {
                 }
                 Effect::DeleteSavedRun(name) => {
                     self.response.writes.extend(self.storage.delete_run(&name));
-                    self.app.on_run_deleted(&name);
+                    self.report(EffectOutcome::RunDeleted(name));
                 }
                 Effect::WriteFile { path: name, contents: text, .. } => {
                     let notice = format!("Downloaded {name}. \"Open a file\" opens it again.");
-                    let effects = self.app.on_run_written(&name, &notice);
-                    self.perform(effects);
+                    self.report(EffectOutcome::FileWritten { path: name.clone(), notice });
                     self.response.download = Some(Download { name, text });
                 }
                 Effect::RequestQuit => {
@@ -299,6 +297,11 @@ impl Tab {
                 | Effect::Quit => {}
             }
         }
+    }
+
+    fn report(&mut self, outcome: EffectOutcome) {
+        let effects = self.app.handle_outcome(outcome);
+        self.perform(effects);
     }
 
     fn save(&mut self, data: &SaveData) {
@@ -351,7 +354,12 @@ impl Tab {
     fn open_saved_run(&mut self, name: &str) -> Option<Vec<Effect>> {
         // No lock is needed, because this tab is told if another one writes the run.
         let has_exclusive_access = true;
-        Some(self.app.open_saved_run(name, self.storage.saved_run(name)?, has_exclusive_access))
+        let result =
+            self.app.open_saved_run(name, self.storage.saved_run(name)?, has_exclusive_access);
+        Some(result.unwrap_or_else(|error| {
+            self.app.notify(error.to_string());
+            Vec::new()
+        }))
     }
 
     fn go_home(&mut self) {
@@ -364,7 +372,7 @@ impl Tab {
             Link::Sandbox => self.app.open(Session::default_sandbox()),
             Link::TimedSandbox => self.app.open_timed_sandbox(),
             Link::Lesson { id, page } => self.open_lesson(&id, page)?,
-            Link::File(text) => self.open_file("link", &text),
+            Link::File(text) => self.open_file("link", &text)?,
         })
     }
 
@@ -388,18 +396,15 @@ impl Tab {
 
     /// Opens a scenario or a lesson. A lesson is also stored, so that it is listed from now on.
     /// A file with an error changes nothing.
-    fn open_file(&mut self, name: &str, text: &str) -> Vec<Effect> {
-        let effects = self.app.open_file_contents(name, text);
-        if self.app.did_last_operation_fail() {
-            return effects;
-        }
+    fn open_file(&mut self, name: &str, text: &str) -> EventResult {
+        let effects = self.app.open_file_contents(name, text)?;
         if is_lesson_source(text)
             && let Ok(lesson) = Lesson::parse(name, text)
         {
             let key = local_storage::lesson_source_key(&lesson);
             self.response.writes.insert(key, text.to_owned());
         }
-        effects
+        Ok(effects)
     }
 
     /// Responds with a link to what is on screen. A run too long for a link is downloaded instead.

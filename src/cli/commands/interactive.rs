@@ -21,7 +21,7 @@ use crate::cli::terminal;
 use crate::cli::{file_io, load, plain, storage};
 use crate::engine::syntax::Scenario;
 use crate::lesson::format::{Lesson, is_lesson_source};
-use crate::tui::app::{App, ContentLibrary, Effect, Session};
+use crate::tui::app::{App, ContentLibrary, Effect, EffectOutcome, Session};
 
 /// Runs the app until the user quits. Without a `session`, it starts on the home screen.
 /// `load_error` is about a file. It has been printed already, but the full screen would hide it.
@@ -104,6 +104,11 @@ impl EffectRunner {
         }
     }
 
+    fn report(&mut self, app: &mut App, outcome: EffectOutcome) {
+        let save_effects = app.handle_outcome(outcome);
+        self.perform_saves_now(app, save_effects);
+    }
+
     /// Performs `effect` and returns the effects that follow from it.
     fn perform(&mut self, app: &mut App, effect: Effect) -> Vec<Effect> {
         let since_epoch = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
@@ -115,13 +120,16 @@ impl EffectRunner {
                 let save_effects = self.storage.open_run(app, &file_stem);
                 self.perform_saves_now(app, save_effects);
             }
-            Effect::DeleteSavedRun(file_stem) => match self.storage.delete_run(&file_stem) {
-                Ok(()) => app.on_run_deleted(&file_stem),
-                Err(error) => app.notify(describe_failure("delete this run", &error)),
-            },
+            Effect::DeleteSavedRun(file_stem) => {
+                let outcome = match self.storage.delete_run(&file_stem) {
+                    Ok(()) => EffectOutcome::RunDeleted(file_stem),
+                    Err(error) => failure_to("delete this run", &error),
+                };
+                self.report(app, outcome);
+            }
             Effect::WriteFile { path, contents, may_replace } => {
-                let save_effects = save_run_as(app, &path, contents, may_replace);
-                self.perform_saves_now(app, save_effects);
+                let outcome = save_run_as(&app.settings().working_dir, path, contents, may_replace);
+                self.report(app, outcome);
             }
             // A suspended process may be killed without warning.
             Effect::Suspend => _ = self.storage.flush(),
@@ -131,7 +139,7 @@ impl EffectRunner {
                     // An earlier poll may have an unread reply that says "saving works". Read it
                     // now, so that it can't clear the warning below.
                     self.storage.poll(app, Duration::ZERO);
-                    app.warn_before_quitting(error.to_string());
+                    self.report(app, EffectOutcome::QuitWouldLoseWork(error.to_string()));
                 }
             },
             Effect::PollFiles => {
@@ -145,67 +153,51 @@ impl EffectRunner {
     }
 }
 
-/// Returns the notice for an `attempt`, such as "delete this run", that has failed or timed out.
-fn describe_failure(attempt: &str, error: &io::Error) -> String {
+/// Returns the outcome of an `attempt`, such as "delete this run", that has failed or timed out.
+fn failure_to(attempt: &str, error: &io::Error) -> EffectOutcome {
     if error.kind() == io::ErrorKind::TimedOut {
-        return format!("Still trying to {attempt}: {error}.");
+        return EffectOutcome::Failed(format!("Still trying to {attempt}: {error}."));
     }
-    format!("Can't {attempt}: {error}.")
+    EffectOutcome::Failed(format!("Can't {attempt}: {error}."))
 }
 
-/// Writes a run to the file `name`, and shows the outcome as a notice.
-fn save_run_as(app: &mut App, name: &str, text: String, may_replace: bool) -> Vec<Effect> {
-    let path = match (Path::new(name).strip_prefix("~"), env::home_dir()) {
+/// Writes a run to the file `name`, which is relative to `working_dir`.
+fn save_run_as(working_dir: &Path, name: String, text: String, may_replace: bool) -> EffectOutcome {
+    let path = match (Path::new(&name).strip_prefix("~"), env::home_dir()) {
         (Ok(rest), Some(home)) => home.join(rest),
-        _ => app.settings().working_dir.join(name),
+        _ => working_dir.join(&name),
     };
     let shown_path = file_io::display_path(&path);
     // The storage thread may be stuck on the data directory's disk. A separate thread lets the user
     // still save to another disk.
     let (sender, reply) = mpsc::channel();
-    let write = move || sender.send(write_run_file(&path, &text, may_replace));
+    let write = move || sender.send(write_run_file(name, &path, &text, may_replace));
     let thread = thread::Builder::new().spawn(write);
-    let notice = match thread.and_then(|_| file_io::wait_for_disk(&reply, DISK_TIMEOUT)) {
-        Ok(RunFileOutcome::Written) => {
-            return app.on_run_written(name, &format!("Saved this run to {shown_path}."));
-        }
-        Ok(RunFileOutcome::NeedsConfirmation) => {
-            app.ask_to_replace_file(name);
-            format!("{shown_path} already exists.")
-        }
-        Ok(RunFileOutcome::NotReplaceable(reason)) => {
-            app.ask_for_another_name(name);
-            format!("Choose another name: {name} {reason}.")
-        }
-        Err(error) => describe_failure(&format!("save to {shown_path}"), &error),
-    };
-    app.notify(notice);
-    Vec::new()
+    let outcome = thread.and_then(|_| file_io::wait_for_disk(&reply, DISK_TIMEOUT));
+    outcome.unwrap_or_else(|error| failure_to(&format!("save to {shown_path}"), &error))
 }
 
-/// What became of an attempt to write a run to a file that the user has named.
-enum RunFileOutcome {
-    Written,
-    /// Nothing was written: the file holds a run, and the user has yet to agree to replace it.
-    NeedsConfirmation,
-    /// The file must not be replaced, for this reason.
-    NotReplaceable(&'static str),
-}
-
-fn write_run_file(path: &Path, text: &str, may_replace: bool) -> io::Result<RunFileOutcome> {
+/// Writes `text` to `path`, which the user has typed as `name`.
+fn write_run_file(
+    name: String,
+    path: &Path,
+    text: &str,
+    may_replace: bool,
+) -> io::Result<EffectOutcome> {
     if let Some(reason) = reason_not_to_replace(path) {
-        return Ok(RunFileOutcome::NotReplaceable(reason));
+        return Ok(EffectOutcome::FileNotReplaceable { path: name, reason });
     }
+    let full_path = file_io::display_path(path);
     let if_exists = if may_replace {
         IfExists::Replace
     } else if path.is_file() {
-        return Ok(RunFileOutcome::NeedsConfirmation);
+        return Ok(EffectOutcome::FileHoldsRun { path: name, full_path });
     } else {
         IfExists::Fail
     };
     let describe = |error| io::Error::other(file_io::describe_io_error(path, &error));
     file_io::write_atomically(path, text, if_exists).map_err(describe)?;
-    Ok(RunFileOutcome::Written)
+    Ok(EffectOutcome::FileWritten { path: name, notice: format!("Saved this run to {full_path}.") })
 }
 
 /// Returns why `path` must not be overwritten, if it is an existing file that doesn't hold a run.

@@ -199,11 +199,14 @@ impl Storage {
                 return Vec::new();
             }
         };
-        let effects = app.open_saved_run(stem, &text, lock_result.is_ok());
-        let has_opened = !app.did_last_operation_fail();
-        if let Err(TryLockError::WouldBlock) = lock_result
-            && has_opened
-        {
+        let effects = match app.open_saved_run(stem, &text, lock_result.is_ok()) {
+            Ok(effects) => effects,
+            Err(error) => {
+                app.notify(error.to_string());
+                return Vec::new();
+            }
+        };
+        if let Err(TryLockError::WouldBlock) = lock_result {
             let notice = chain([COPY_NOTICE], app.notice()).join("\n");
             app.notify(notice);
         }

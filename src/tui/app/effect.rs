@@ -6,6 +6,7 @@ use super::input::InputError;
 use super::library::SaveData;
 
 /// A side effect for the caller to perform, because it needs the file system or the terminal.
+/// The caller reports any [`EffectOutcome`] back to the app.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
     /// Write this run or lesson progress to its file.
@@ -14,22 +15,9 @@ pub enum Effect {
     ///
     /// [`App::open_saved_run`]: crate::tui::app::App::open_saved_run
     OpenSavedRun(String),
-    /// Delete the saved run with this file stem. Call [`App::on_run_deleted`] if that
-    /// succeeds, and otherwise give the reason to [`App::notify`].
-    ///
-    /// [`App::on_run_deleted`]: crate::tui::app::App::on_run_deleted
-    /// [`App::notify`]: crate::tui::app::App::notify
+    /// Delete the saved run with this file stem.
     DeleteSavedRun(String),
-    /// Write the run to a file that the user has named, and report the result with [`App::notify`].
-    ///
-    /// - If the write succeeds, call [`App::on_run_written`].
-    /// - If the file already holds a run, call [`App::ask_to_replace_file`] unless `may_replace`.
-    /// - If it holds anything else, never replace it: call [`App::ask_for_another_name`].
-    ///
-    /// [`App::on_run_written`]: crate::tui::app::App::on_run_written
-    /// [`App::ask_to_replace_file`]: crate::tui::app::App::ask_to_replace_file
-    /// [`App::notify`]: crate::tui::app::App::notify
-    /// [`App::ask_for_another_name`]: crate::tui::app::App::ask_for_another_name
+    /// Write the run to a file that the user has named. Only a run may be replaced.
     WriteFile {
         /// The path as the user typed it.
         path: String,
@@ -46,10 +34,7 @@ pub enum Effect {
     /// [`App::receive_other_windows_data`]: crate::tui::app::App::receive_other_windows_data
     /// [`App::reload_lesson`]: crate::tui::app::App::reload_lesson
     PollFiles,
-    /// The user wants to quit. Go on as for [`Effect::Quit`] if all work is saved, and otherwise
-    /// call [`App::warn_before_quitting`].
-    ///
-    /// [`App::warn_before_quitting`]: crate::tui::app::App::warn_before_quitting
+    /// Go on as for [`Effect::Quit`], provided that all work is saved.
     RequestQuit,
     /// Redraw the screen even though there was no input. The front end creates this, not the app.
     Redraw,
@@ -59,6 +44,38 @@ pub enum Effect {
     Suspend,
     /// Exit the program.
     Quit,
+}
+
+/// What became of an [`Effect`], for [`App::handle_outcome`](super::App::handle_outcome).
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum EffectOutcome {
+    /// The saved run with this file stem is gone.
+    RunDeleted(String),
+    /// An [`Effect::WriteFile`] has succeeded.
+    FileWritten {
+        /// The path as the user typed it.
+        path: String,
+        /// A sentence that says where the run is now.
+        notice: String,
+    },
+    /// Nothing was written: the file holds a run, and the user has yet to agree to replace it.
+    FileHoldsRun {
+        /// The path as the user typed it.
+        path: String,
+        /// The path that it stands for.
+        full_path: String,
+    },
+    /// Nothing was written, because the file must never be replaced.
+    FileNotReplaceable {
+        /// The path as the user typed it.
+        path: String,
+        /// The end of a sentence about the file, such as "is a lesson".
+        reason: &'static str,
+    },
+    /// An [`Effect::RequestQuit`] has found work that can't be saved, because of this error.
+    QuitWouldLoseWork(String),
+    /// The effect has failed, and this sentence says why.
+    Failed(String),
 }
 
 /// The result of running an app command in `App::update`. An error says why it was refused.

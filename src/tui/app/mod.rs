@@ -38,7 +38,7 @@ mod session;
 mod state;
 mod workspace;
 
-pub use effect::Effect;
+pub use effect::{Effect, EffectOutcome};
 pub use help::{GLOSSARY, HelpPage, LEGEND};
 pub use home::{Home, HomeItem};
 pub use input::{

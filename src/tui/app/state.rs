@@ -11,7 +11,7 @@ use std::time::Duration;
 use super::animation::{Animator, StepAndFrame};
 use super::availability::{check_available, check_task_allows};
 use super::cycle::CycleDirection;
-use super::effect::{Effect, FollowUp, UpdateResult};
+use super::effect::{Effect, EffectOutcome, FollowUp, UpdateResult};
 use super::handlers::{autoplay, interventions, open, options, save_as};
 use super::home::Home;
 use super::input::{
@@ -533,30 +533,36 @@ impl App {
     ///
     /// `has_exclusive_access` means that no other window can write the file. If it is `false`, or
     /// if only part of the run can be loaded, changes are saved to a copy.
-    #[must_use]
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if nothing can be opened. The sessions then stay as they are.
     pub fn open_saved_run(
         &mut self,
         file_stem: &str,
         text: &str,
         has_exclusive_access: bool,
-    ) -> Vec<Effect> {
-        self.handle_input(|app| {
-            let (session, error) = app.workspace.load_run(file_stem, text, has_exclusive_access)?;
+    ) -> Result<Vec<Effect>, FileError> {
+        let (session, error) = self.workspace.load_run(file_stem, text, has_exclusive_access)?;
+        Ok(self.handle_input(|app| {
             let reminder = session.free_play().and_then(unsafe_settings_reminder);
             app.close_all_and_open(session);
             Ok(error.map(|error| error.to_string()).or(reminder).into())
-        })
+        }))
     }
 
     /// Opens `text`, the contents of the lesson or scenario file `name`. The app never writes to
     /// that file. A lesson opens exactly where it was left.
-    #[must_use]
-    pub fn open_file_contents(&mut self, name: &str, text: &str) -> Vec<Effect> {
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if nothing can be opened. The sessions then stay as they are.
+    pub fn open_file_contents(&mut self, name: &str, text: &str) -> Result<Vec<Effect>, FileError> {
         if !is_lesson_source(text) {
             return self.open_saved_run(name, text, false);
         }
-        self.handle_input(|app| {
-            let (session, warning) = app.workspace.load_lesson(name, text)?;
+        let (session, warning) = self.workspace.load_lesson(name, text)?;
+        Ok(self.handle_input(|app| {
             Ok(match (warning, app.close_all_and_open(session)) {
                 (None, follow_up) => follow_up,
                 (Some(warning), FollowUp::Notice(text)) => FollowUp::Notice(warning + " " + &text),
@@ -564,7 +570,7 @@ impl App {
                     FollowUp::Notice(warning)
                 }
             })
-        })
+        }))
     }
 
     fn close_all_and_open(&mut self, session: Session) -> FollowUp {
@@ -628,27 +634,36 @@ impl App {
         self.workspace.stop_saving_to_run_file(file_stem);
     }
 
-    /// Asks the user whether [`Effect::WriteFile`] may replace the run in the file `path`.
-    pub fn ask_to_replace_file(&mut self, path: &str) {
-        self.overlays.open(replace_file_picker(path));
-    }
-
-    /// Opens the prompt for the name of the run's file again, with `path` in it.
-    pub fn ask_for_another_name(&mut self, path: &str) {
-        if let Ok(prompt) = menus::file_name_prompt(path, &self.workspace) {
-            self.overlays.open(prompt);
-        }
-    }
-
-    /// Titles the run after its file `path` and shows `notice`, after [`Effect::WriteFile`] has
-    /// succeeded. A lesson's page keeps its title, and stays on screen.
+    /// Tells the user what became of an effect, and asks any question that follows from that.
     #[must_use]
-    pub fn on_run_written(&mut self, path: &str, notice: &str) -> Vec<Effect> {
-        self.handle_input(|app| save_as::finish_write(&mut app.workspace, path, notice))
+    pub fn handle_outcome(&mut self, outcome: EffectOutcome) -> Vec<Effect> {
+        match outcome {
+            EffectOutcome::RunDeleted(file_stem) => self.finish_deleting_run(&file_stem),
+            EffectOutcome::FileWritten { path, notice } => {
+                return self
+                    .handle_input(|app| save_as::finish_write(&mut app.workspace, &path, &notice));
+            }
+            EffectOutcome::FileHoldsRun { path, full_path } => {
+                self.overlays.open(replace_file_picker(&path));
+                self.notify(format!("{full_path} already exists."));
+            }
+            EffectOutcome::FileNotReplaceable { path, reason } => {
+                if let Ok(prompt) = menus::file_name_prompt(&path, &self.workspace) {
+                    self.overlays.open(prompt);
+                }
+                self.notify(format!("Choose another name: {path} {reason}."));
+            }
+            EffectOutcome::QuitWouldLoseWork(error) => {
+                let warning = self.save_status.warn_before_quitting(error);
+                self.notify(warning);
+                self.is_screen_blanked = false;
+            }
+            EffectOutcome::Failed(reason) => self.notify(reason),
+        }
+        Vec::new()
     }
 
-    /// Returns to the list of saved runs after [`Effect::DeleteSavedRun`] has succeeded.
-    pub fn on_run_deleted(&mut self, file_stem: &str) {
+    fn finish_deleting_run(&mut self, file_stem: &str) {
         if let Some(run) = self.workspace.library().find_run(file_stem) {
             self.notice = Notice::new(format!("Deleted \"{}\".", run.label()));
         }
@@ -668,15 +683,6 @@ impl App {
         self.workspace.receive_other_windows_data(data);
     }
 
-    /// Responds to [`Effect::RequestQuit`] with the `error` that prevents saving. If the user's
-    /// next input is to quit again, there is no second warning, even if autoplay has changed the
-    /// run.
-    pub fn warn_before_quitting(&mut self, error: String) {
-        let warning = self.save_status.warn_before_quitting(error);
-        self.notify(warning);
-        self.is_screen_blanked = false;
-    }
-
     /// Sets [`Self::save_error`], and tells the user when saving starts to fail and when it works
     /// again. Returns `true` if the error has changed.
     pub fn announce_if_save_error_changed(&mut self, error: Option<String>) -> bool {
@@ -694,7 +700,7 @@ impl App {
         self.save_status.update_error(error);
     }
 
-    /// Shows `text`, such as the result of an [`Effect`], until the next key press.
+    /// Shows `text` until the next key press.
     pub fn notify(&mut self, text: impl Into<String>) {
         self.notice = Notice::new(self.with_key_names(&text.into()));
     }
@@ -803,9 +809,8 @@ impl App {
         &self.panel
     }
 
-    /// Returns `true` if the last key, click or file to open was refused. [`Self::notice`] then
-    /// says why.
-    pub const fn did_last_operation_fail(&self) -> bool {
+    /// Returns `true` if the last key or click was refused. [`Self::notice`] then says why.
+    pub const fn was_last_input_refused(&self) -> bool {
         self.notice.is_rejection()
     }
 

@@ -257,7 +257,7 @@ fn open_custom_entry(fields: &str) -> Tui {
         Page(title: "Why zebras?", faq: (topic: "Zoo", keywords: ["zebra"]), {fields})"#
     ));
     let source = tui.frame().lesson.source().to_owned();
-    _ = tui.app.open_file_contents("test.ron", &source);
+    tui.app.open_file_contents("test.ron", &source).unwrap();
     tui.enter("/", "zebra");
     tui
 }

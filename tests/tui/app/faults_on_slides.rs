@@ -69,7 +69,7 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
     for (index, keys) in sample_in_debug_build(cases) {
         tui.app.seek(index);
         let (key, target) = keys.split_at(1);
-        if tui.press(key).app.did_last_operation_fail() || !tui.press(target).is_in_experiment() {
+        if tui.press(key).app.was_last_input_refused() || !tui.press(target).is_in_experiment() {
             continue;
         }
         for _ in 0..MAX_STEPS {

@@ -96,13 +96,13 @@ fn press_offered_key(tui: &mut Tui, index: Index) {
     // `c A 0` crashes A0 without waiting for Enter, so the app ignores an Enter that follows.
     // It also ignores the `S` of a refused `r S1`.
     let may_name_server = hint.key == Key::Char('S')
-        && tui.app.did_last_operation_fail()
+        && tui.app.was_last_input_refused()
         && tui.world().cluster().is_colocated;
     let is_ignorable = hint.key == Key::Enter || may_name_server;
     _ = tui.app.handle_key(hint.key);
     // A hint such as `[1-9]` covers several keys, and some of them may be unused.
     let is_checked = is_ordinary_screen && !is_ignorable && hint.key_sent_on_click().is_some();
-    assert!(!is_checked || !tui.app.did_last_operation_fail(), "{hint:?}:\n{}", tui.text());
+    assert!(!is_checked || !tui.app.was_last_input_refused(), "{hint:?}:\n{}", tui.text());
 }
 
 proptest! {

@@ -130,7 +130,7 @@ fn send(tui: &mut Tui, input: &Input) {
 /// Presses `keys`. If `p` is refused, for example, its target `L 0` is not typed.
 fn press_until_refused(tui: &mut Tui, keys: &str) {
     for key in keys.split(' ') {
-        if tui.press(key).app.did_last_operation_fail() {
+        if tui.press(key).app.was_last_input_refused() {
             return;
         }
     }
@@ -288,7 +288,7 @@ proptest! {
         for input in inputs.iter().chain(&ending) {
             send(&mut tui, input);
             let (node, was_timed) = (tui.run_tree().current_node_id(), is_timed(&tui));
-            if tui.press("left").app.did_last_operation_fail() {
+            if tui.press("left").app.was_last_input_refused() {
                 continue;
             }
             prop_assert_eq!(tui.press("right").run_tree().current_node_id(), node);
@@ -308,7 +308,7 @@ proptest! {
         let mut tui = after(open, &inputs);
         send(&mut tui, &Input::Keys(change));
         let node = tui.press(rewind).repeat("space", count - 1).run_tree().current_node_id();
-        if !tui.press("space").app.did_last_operation_fail() {
+        if !tui.press("space").app.was_last_input_refused() {
             prop_assert_eq!(tui.press("left").run_tree().current_node_id(), node);
         }
     }
@@ -346,7 +346,7 @@ proptest! {
         };
         let step_number = tui.step_number();
         if tui.press(key).step_number() == step_number {
-            prop_assert!(tui.app.did_last_operation_fail());
+            prop_assert!(tui.app.was_last_input_refused());
             return Ok(());
         }
         let Step { before, action, .. } = tui.run_tree().step_at(step_number + 1).unwrap();
@@ -425,7 +425,7 @@ fn count_harmless_refusals(tui: &mut Tui, keys: &str) -> usize {
     for key in keys.split(' ') {
         // Page Down closes an experiment that has no next step.
         let Some(before) = tui.app.session().map(Session::to_scenario) else { break };
-        if tui.press(key).app.did_last_operation_fail() {
+        if tui.press(key).app.was_last_input_refused() {
             assert!(scenario(tui) == before, "{key}\n{}", tui.text());
             refusals += 1;
         }
@@ -489,7 +489,7 @@ proptest! {
         let mut visited = Vec::new();
         for _ in 0..distance {
             let node = tui.run_tree().current_node_id();
-            if !tui.press("page-up").app.did_last_operation_fail() {
+            if !tui.press("page-up").app.was_last_input_refused() {
                 visited.push(node);
             }
         }
@@ -536,7 +536,7 @@ proptest! {
             return Ok(());
         }
         let before = scenario(&tui);
-        prop_assert!(tui.press(name).press("enter").app.did_last_operation_fail());
+        prop_assert!(tui.press(name).press("enter").app.was_last_input_refused());
         prop_assert!(scenario(&tui) == before, "{}", tui.text());
     }
 }

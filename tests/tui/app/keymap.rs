@@ -126,7 +126,7 @@ fn every_key_in_the_key_bar_has_an_effect() {
         let (after, _) = tui.draw();
         let has_effect = after != before || tui.effects.contains(&Effect::RequestQuit);
         let is_available = hint.availability == KeyAvailability::Available;
-        if !has_effect || (is_available && tui.app.did_last_operation_fail()) {
+        if !has_effect || (is_available && tui.app.was_last_input_refused()) {
             failures.push(format!("{name}: [{}] {}", hint.keys, hint.label));
         }
     }
@@ -171,7 +171,7 @@ fn unbound_key_points_to_the_help() {
 fn enter_after_a_refused_target_takes_no_step() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.press("c A 0 c A 0");
-    assert!(tui.app.did_last_operation_fail());
+    assert!(tui.app.was_last_input_refused());
     assert_eq!(tui.press("enter").step_number(), 1);
 }
 

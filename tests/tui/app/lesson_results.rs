@@ -305,10 +305,10 @@ fn lesson_file_that_takes_the_place_of_another_title_says_so() {
     let file = |title: &str| quiz_with_key("Three.", "Two.").source().replace("Quiz", title);
     let mut tui = Tui::home(Vec::new());
     for _ in 0..2 {
-        _ = tui.app.open_file_contents("a.ron", &file("Week 1"));
+        tui.app.open_file_contents("a.ron", &file("Week 1")).unwrap();
         assert_eq!(tui.app.notice(), None);
     }
-    _ = tui.app.open_file_contents("b.ron", &file("Week 2"));
+    tui.app.open_file_contents("b.ron", &file("Week 2")).unwrap();
     tui.shows("same id as \"Week 1\"");
 }
 

@@ -118,7 +118,7 @@ fn angle_bracket_keys_go_from_page_to_page_and_can_skip_a_task() {
 #[test]
 fn space_at_the_end_of_a_lesson_opens_the_next_one() {
     let mut tui = Tui::lesson(&lesson("roles"));
-    tui.press("end").press_until("page-down", 20, |tui| tui.app.did_last_operation_fail());
+    tui.press("end").press_until("page-down", 20, |tui| tui.app.was_last_input_refused());
     tui.shows("[Space] next lesson").press("space");
     assert_eq!((tui.frame().lesson.id.as_str(), tui.session_count()), ("acceptors", 1));
 }
@@ -465,7 +465,7 @@ fn lesson_file_never_replaces_a_built_in_lesson() {
         built_in.id
     );
     let mut tui = Tui::home(Vec::new());
-    _ = tui.app.open_file_contents("link", &impostor);
+    tui.app.open_file_contents("link", &impostor).unwrap();
     tui.press("space").shows("Impostor");
     tui.press("q 4 home").shows("Impostor");
     let library = tui.app.workspace().library();
@@ -511,7 +511,7 @@ fn space_reopens_a_deck_from_a_file_after_an_accidental_quit() {
     let deck = r#"Lesson(format: 1, id: "mine", title: "Mine", track: lecture,
         pages: [Page(title: "One", say: "Words."), Page(title: "Two", say: "Words.")])"#;
     let mut tui = Tui::home(Vec::new());
-    _ = tui.app.open_file_contents("mine.ron", deck);
+    tui.app.open_file_contents("mine.ron", deck).unwrap();
     tui.press("q space").shows("1 of 2");
     tui.press("space q space").shows("2 of 2");
 }

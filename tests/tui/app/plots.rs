@@ -92,7 +92,7 @@ fn small_plot_shows_an_outage_of_two_seconds_whenever_it_happens() {
                 timetable: ["at 0s with timeout=1200", "at {second}s: crash leader", "at 15s"])"#
         );
         let mut tui = Tui::home(Vec::new());
-        _ = tui.app.open_file_contents("failover.ron", &scenario);
+        tui.app.open_file_contents("failover.ron", &scenario).unwrap();
         let text = tui.press("esc").shows(" s─").text();
         let (bars, axis) =
             text.lines().tuple_windows().find(|(_, row)| row.contains("0 ┼")).unwrap();

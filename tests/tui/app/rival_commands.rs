@@ -110,7 +110,7 @@ fn rival_commands_and_a_new_duel_are_refused_after_a_reconfiguration() {
     tui.press(">").apply("reconfigure A0 A1 A3");
     for key in ["v", "D"] {
         tui.press(key).shows("after a reconfiguration");
-        assert!(tui.app.did_last_operation_fail());
+        assert!(tui.app.was_last_input_refused());
     }
     tui.apply("option on_preempted rescout").press("D").shows("The duel is over");
 }

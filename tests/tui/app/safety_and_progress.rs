@@ -194,11 +194,11 @@ fn stuck_cluster_finishes_its_open_slot_and_then_stops() {
                 if has_decided_slot_1(&tui) {
                     break;
                 }
-                let is_rejected = tui.press(key).app.did_last_operation_fail();
+                let is_rejected = tui.press(key).app.was_last_input_refused();
                 assert!(!is_rejected, "{}", tui.text());
             }
             assert!(has_decided_slot_1(tui.shows("stuck")));
-            tui.press_until(">", 10, |tui| tui.app.did_last_operation_fail());
+            tui.press_until(">", 10, |tui| tui.app.was_last_input_refused());
             tui.does_not_show("No milestone");
         }
     }

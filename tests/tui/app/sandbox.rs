@@ -257,7 +257,7 @@ fn caption_is_replaced_saved_and_shown_on_replay() {
     tui.press("left c A 0").enter("C", "On a branch").press("home");
 
     let mut reopened = Tui::home(Vec::new());
-    _ = reopened.app.open_file_contents("run", &tui.saved());
+    reopened.app.open_file_contents("run", &tui.saved()).unwrap();
     reopened.press("j").pick("A0 crashes").shows("On a branch");
     reopened.press("j").pick("A0 adopts").press("home g").wait(9_000);
     assert_eq!(reopened.shows("Look at R0").step_number(), 2);
@@ -420,7 +420,7 @@ fn options_show_flexible_quorum_sizes() {
     let scenario =
         "(format: 1, cluster: (acceptors: 5), options: (phase1_quorum: 4, phase2_quorum: 2))";
     let mut tui = Tui::home(Vec::new());
-    _ = tui.app.open_file_contents("run", scenario);
+    tui.app.open_file_contents("run", scenario).unwrap();
     tui.press("o").shows("4 of 5 in phase 1, and 2 in phase 2");
 }
 
@@ -496,7 +496,7 @@ fn saved_run_reopens_at_the_same_step() {
     let mut tui = sandbox();
     tui.press("space space space left");
     let mut reopened = Tui::home(Vec::new());
-    _ = reopened.app.open_file_contents("run", &tui.saved());
+    reopened.app.open_file_contents("run", &tui.saved()).unwrap();
     assert_eq!(reopened.text(), tui.text());
     assert_eq!(reopened.press("right").text(), tui.press("right").text());
 }

@@ -201,9 +201,9 @@ fn prepared_runs_are_listed_as_experiments_despite_their_captions() {
 #[test]
 fn run_in_another_format_fails_to_open_with_a_reason() {
     let mut tui = Tui::home(Vec::new());
-    let effects = tui.app.open_saved_run("other", "Scenario(format: 9)", true);
-    assert_eq!((effects, tui.session_count()), (Vec::new(), 0));
-    assert!(tui.app.notice().unwrap().contains("reads only `format: 1`"));
+    let error = tui.app.open_saved_run("other", "Scenario(format: 9)", true).unwrap_err();
+    assert_eq!((tui.app.take_effects_to_save_now(), tui.session_count()), (Vec::new(), 0));
+    assert!(error.to_string().contains("reads only `format: 1`"));
 }
 
 /// Presses `keys` in a sandbox, saves the run as `one.ron`, and opens that file.

@@ -243,7 +243,7 @@ fn each_forward_key_pages_through_the_whole_deck() {
     for key in ["space", "right", "page-down"] {
         let mut tui = slides();
         let mut pages = vec![1];
-        while !tui.press(key).app.did_last_operation_fail() {
+        while !tui.press(key).app.was_last_input_refused() {
             assert_eq!(tui.session_count(), 1, "{key}");
             pages.push(tui.frame().page);
         }

@@ -206,7 +206,7 @@ fn saved_timed_run_reopens_with_its_clock() {
     let mut tui = playing_timed_sandbox();
     tui.press("c enter ctrl-c");
     let mut reopened = Tui::home(Vec::new());
-    _ = reopened.app.open_file_contents("run", &tui.saved());
+    reopened.app.open_file_contents("run", &tui.saved()).unwrap();
     assert_eq!(clock(&reopened).now(), clock(&tui).now());
     assert_eq!(reopened.world(), tui.world());
 }
@@ -257,7 +257,7 @@ fn change_of_timing_is_saved_without_a_further_step() {
 fn scenario_with_timed_actions_opens_at_its_end_with_its_plot() {
     let text = r#"Scenario(format: 1, cluster: (leaders: 3), timetable: ["at 3s"])"#;
     let mut tui = Tui::home(Vec::new());
-    _ = tui.app.open_file_contents("timetable.ron", text);
+    tui.app.open_file_contents("timetable.ron", text).unwrap();
     tui.shows("3.00 s").shows("┼");
 }
 
@@ -296,7 +296,7 @@ fn takeover_and_duel_leave_the_steps_to_the_clock() {
 fn rival_commands_are_refused_until_timed_mode_is_off() {
     let mut tui = sandbox();
     tui.press("t > v").shows("Press t to turn timed mode off.");
-    assert!(!tui.press("t v").app.did_last_operation_fail());
+    assert!(!tui.press("t v").app.was_last_input_refused());
 }
 
 #[test]
