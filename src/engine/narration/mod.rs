@@ -32,7 +32,7 @@ mod violation;
 pub use actions::describe_upcoming_action;
 pub use grids::{LogCell, LogGrid, PValueVoteRow, ProofMarks, VoteGrid};
 pub use milestone::Milestone;
-pub use step::{narrate_step, preview_action_narration, summarize_step};
+pub use step::{StepNarration, narrate_step, preview_action_narration, summarize_step};
 pub use view_options::{HideableConcept, ProcessGroup, ProofBallots, ViewItem, ViewOptions};
 pub use violation::{SafetyStatus, describe_violation};
 
@@ -52,4 +52,3 @@ pub(crate) use cluster_notes::{lagging_replica_note, missed_decision_note, repro
 pub(crate) use environment::summarize_option_change;
 pub(crate) use progress::{progress_wordings, repair_advice};
 pub(crate) use roles::leader::{highest_competing_vote, reported_votes, takeover_note};
-pub(crate) use step::without_comparison;

@@ -4,6 +4,8 @@
 //! short summary. The screen colors whole words, so a node name, ballot or command must never be
 //! part of a longer word. No sentence begins with the article "A", which is also a command's name.
 
+use std::fmt;
+
 use super::actions::action_label;
 use super::description::{SUMMARY_WIDTH, StepDescription};
 use super::roles::{acceptor, client, leader, replica};
@@ -13,8 +15,31 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, NotEnabled, State, Step};
 use crate::engine::wording::truncate;
 
-/// Separates the narration of a step from what correct Paxos would have done instead.
-const COMPARISON_OPENING: &str = " In correct Paxos: ";
+/// The narration of a step, in its two parts. It is displayed with both.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct StepNarration {
+    /// What happens.
+    pub text: String,
+    /// What correct Paxos would have done instead, if an injected bug makes its first difference.
+    pub in_correct_paxos: Option<String>,
+}
+
+impl StepNarration {
+    /// Returns the parts of [`narrate_step`].
+    pub fn of(view: &ViewOptions, step: &Step) -> Self {
+        let text = describe_step(view, step).text;
+        Self { in_correct_paxos: describe_correct_step(view, step, &text), text }
+    }
+}
+
+impl fmt::Display for StepNarration {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.in_correct_paxos {
+            Some(correct) => write!(f, "{} In correct Paxos: {correct}", self.text),
+            None => f.write_str(&self.text),
+        }
+    }
+}
 
 /// Returns what happens in `step`, most important fact first.
 ///
@@ -22,27 +47,19 @@ const COMPARISON_OPENING: &str = " In correct Paxos: ";
 /// first time that an injected bug changes a step, the text may be longer: it also says what
 /// correct Paxos would have done, unless that reads the same or `view` hides it.
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
-    let narration = describe_step(view, step).text;
+    StepNarration::of(view, step).to_string()
+}
+
+/// Returns how `narration` would differ without the bugs, if `step` is the first that they change.
+fn describe_correct_step(view: &ViewOptions, step: &Step, narration: &str) -> Option<String> {
     if !view.shows_concept(HideableConcept::RuleChanges)
         || step.before.monitor.has_deviated_from_correct_paxos()
         || environment::resets_diskless_replica(step)
     {
-        return narration;
+        return None;
     }
-    let Some(correct_step) = step.replay_without_bugs() else {
-        return narration;
-    };
-    let bug_free_narration = describe_step(view, &correct_step).text;
-    if bug_free_narration == narration {
-        return narration;
-    }
-    let difference = without_common_leading_sentences(&bug_free_narration, &narration);
-    format!("{narration}{COMPARISON_OPENING}{difference}")
-}
-
-/// Returns the `narration` of a step without the part on what correct Paxos would have done.
-pub(crate) fn without_comparison(narration: &str) -> &str {
-    narration.split_once(COMPARISON_OPENING).map_or(narration, |(actual, _)| actual)
+    let correct = describe_step(view, &step.replay_without_bugs()?).text;
+    (correct != narration).then(|| without_common_leading_sentences(&correct, narration).to_owned())
 }
 
 /// Returns `text` without the leading sentences that it shares with `other`.
@@ -64,9 +81,13 @@ pub fn summarize_step(view: &ViewOptions, step: &Step) -> String {
 /// Returns the narration that `action` would have in `state`, or why it is not enabled.
 ///
 /// This applies the action to a copy of the state, so it costs as much as a step.
-pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Action) -> String {
-    match state.step(action.clone()) {
-        Ok(step) => narrate_step(view, &step),
+pub fn preview_action_narration(
+    view: &ViewOptions,
+    state: &State,
+    action: &Action,
+) -> StepNarration {
+    let text = match state.step(action.clone()) {
+        Ok(step) => return StepNarration::of(view, &step),
         Err(NotEnabled::ReceiverDown(process)) => {
             format!("The message can't be delivered while {process} is down.")
         }
@@ -74,7 +95,8 @@ pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Acti
             format!("The message can't be delivered while {from} is cut off from {to}.")
         }
         Err(reason) => format!("That is not possible: {reason}."),
-    }
+    };
+    StepNarration { text, in_correct_paxos: None }
 }
 
 fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {

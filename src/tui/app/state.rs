@@ -862,7 +862,9 @@ impl App {
     /// Returns the status lines of `scene` alone, without those of an overlay or a notice.
     pub fn narration_of(&self, scene: &Scene<'_>) -> Vec<StatusLine> {
         let lines = scene.narration.iter();
-        lines.map(|line| StatusLine::new(line.topic, self.with_key_names(&line.text))).collect()
+        lines
+            .map(|line| StatusLine { text: self.with_key_names(&line.text), ..line.clone() })
+            .collect()
     }
 
     /// Returns the names of `keys`, such as `↑↓`, as they are drawn. In ASCII, an arrow is spelled

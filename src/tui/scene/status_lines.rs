@@ -13,7 +13,7 @@ use super::disclosure::Disclosure;
 use super::history::RunHistory;
 use super::input::{SceneInput, ScreenKind};
 use crate::engine::narration::{
-    HideableConcept, describe_upcoming_action, lagging_replica_note, loss_note, narrate_step,
+    HideableConcept, StepNarration, describe_upcoming_action, lagging_replica_note, loss_note,
     outdated_leaders, pending_configuration_note, preview_action_narration, repair_advice,
     reproposal_note, takeover_note, timed_stall_reason, untimed_stall_reason,
 };
@@ -46,6 +46,8 @@ pub struct StatusLine {
     /// The text, without its label. It may mention a key, as in `<kbd>Space</kbd>`. The app writes
     /// the name of that key or, on a phone, of the matching button.
     pub text: String,
+    /// What to show if `text` doesn't fit, if that is better than cutting it off.
+    pub shorter_text: Option<String>,
 }
 
 /// What a [`StatusLine`] is about.
@@ -88,7 +90,12 @@ impl StatusLineTopic {
 
 impl StatusLine {
     pub(crate) fn new(topic: StatusLineTopic, text: impl Into<String>) -> Self {
-        Self { topic, text: text.into() }
+        Self { topic, text: text.into(), shorter_text: None }
+    }
+
+    fn of_step(topic: StatusLineTopic, narration: StepNarration) -> Self {
+        // Half of a comparison with correct Paxos may lack the very difference.
+        Self { topic, text: narration.to_string(), shorter_text: Some(narration.text) }
     }
 }
 
@@ -122,7 +129,7 @@ pub(super) fn interactive_status_lines(
         lines.push(StatusLine::new(Last, FIRST_STEP_ADVICE));
     }
     if let Some(action) = input.next_action.filter(|_| !has_hit_run_size_limit(input)) {
-        lines.push(StatusLine::new(Next, describe_next(input, action, disclosure)));
+        lines.push(next_step_line(input, action, disclosure));
     }
     if let Some(explanation) = explain_stall(input) {
         lines.push(StatusLine::new(Explanation, explanation));
@@ -140,18 +147,18 @@ pub(super) fn interactive_status_lines(
     lines
 }
 
-fn describe_next(input: &SceneInput<'_>, action: &Action, disclosure: Disclosure) -> String {
+fn next_step_line(input: &SceneInput<'_>, action: &Action, disclosure: Disclosure) -> StatusLine {
     let (view, world) = (&input.view.with_colored_command_names(), input.run.world());
     // With the arrow keys, the user can select a message that can't be delivered.
     if let Action::Deliver(envelope) = action
         && let Err(why_undeliverable) = world.check_deliverable(envelope)
     {
-        return why_undeliverable.to_string();
+        return StatusLine::new(Next, why_undeliverable.to_string());
     }
     if disclosure.shows_outcome {
-        preview_action_narration(view, input.run.state(), action)
+        StatusLine::of_step(Next, preview_action_narration(view, input.run.state(), action))
     } else {
-        describe_upcoming_action(view, world, action)
+        StatusLine::new(Next, describe_upcoming_action(view, world, action))
     }
 }
 
@@ -232,5 +239,5 @@ fn last_step_line(history: &RunHistory<'_>, step: &Step) -> Option<StatusLine> {
         Some(vote) if view.shows_concept(HideableConcept::Chosen) => Chosen(vote.command),
         Some(_) | None => Last,
     };
-    Some(StatusLine::new(topic, narrate_step(view, step)))
+    Some(StatusLine::of_step(topic, StepNarration::of(view, step)))
 }

@@ -19,7 +19,6 @@ use super::text::{
 };
 use super::theme::{BOLD, DIM, PLAIN, VIOLATION};
 use super::{OverlayPlace, theme};
-use crate::engine::narration::without_comparison;
 use crate::engine::wording::truncate;
 use crate::tui::app::App;
 use crate::tui::scene::{NarrationStyle, Scene, StatusLine, StatusLineTopic};
@@ -34,7 +33,7 @@ struct WrappedStatusLine {
     topic: StatusLineTopic,
     /// The label of the first row, or an empty string.
     label: &'static str,
-    text: String,
+    shorter_text: Option<String>,
     rows: Vec<String>,
     text_width: u16,
     /// Whether this is a notice of several lines, which the arrow keys scroll.
@@ -151,7 +150,7 @@ impl WrappedStatusLine {
         Self {
             topic: line.topic,
             label,
-            text: line.text.clone(),
+            shorter_text: line.shorter_text.clone(),
             rows,
             text_width,
             can_scroll: line.topic == StatusLineTopic::Notice && line.text.lines().count() > 1,
@@ -163,11 +162,10 @@ impl WrappedStatusLine {
         let Some(last) = usize::from(height).checked_sub(1) else {
             return Vec::new();
         };
-        // Half of a comparison may lack the very difference, and so say that there is none.
-        let narrates_step = self.topic.is_last_step() || self.topic == StatusLineTopic::Next;
-        if self.rows.len() > height.into() && narrates_step {
-            self.rows =
-                wrap_with_hanging_indent(without_comparison(&self.text), self.text_width, "");
+        if self.rows.len() > height.into()
+            && let Some(text) = &self.shorter_text
+        {
+            self.rows = wrap_with_hanging_indent(text, self.text_width, "");
         }
         if self.rows.len() > height.into() {
             let rest = self.rows.split_off(last).join(" ");

@@ -221,16 +221,16 @@ fn preview_gives_the_outcome_or_why_the_action_is_not_enabled() {
     let mut run = Run::new(RIVAL_PROPOSALS, L0_IS_ELECTED);
     let p2a = run.action("deliver L0>A0 p2a");
     assert_eq!(
-        preview_action_narration(&default_view(), &run.state, &p2a),
+        preview_action_narration(&default_view(), &run.state, &p2a).to_string(),
         "A0 accepts ⟨0.0, 1, A⟩."
     );
     assert_eq!(
-        preview_action_narration(&default_view(), &run.state, &run.action("elect L1")),
+        preview_action_narration(&default_view(), &run.state, &run.action("elect L1")).to_string(),
         "L1 starts an election by sending p1a(0.1) to all acceptors."
     );
     run.play("crash A0");
     assert_eq!(
-        preview_action_narration(&default_view(), &run.state, &p2a),
+        preview_action_narration(&default_view(), &run.state, &p2a).to_string(),
         "The message can't be delivered while A0 is down."
     );
 }
@@ -268,7 +268,8 @@ fn replica_announces_a_reconfiguration() {
     );
     let run = Run::new("cluster: (standby: 1)", &script);
     assert_eq!(
-        preview_action_narration(&default_view(), &run.state, &run.action("deliver L0>R0")),
+        preview_action_narration(&default_view(), &run.state, &run.action("deliver L0>R0"))
+            .to_string(),
         "R0 performs reconfiguration A: A0, A1 and A3 take over at slot 6."
     );
 }
@@ -337,7 +338,8 @@ fn new_leader_names_only_the_slots_of_the_configuration_that_adopted_it() {
          elect L0; phase1 L0 A0 A1; phase1 L0 A0; deliver L0>A1 p1a",
     );
     assert_eq!(
-        preview_action_narration(&default_view(), &run.state, &run.action("deliver A1>L0")),
+        preview_action_narration(&default_view(), &run.state, &run.action("deliver A1>L0"))
+            .to_string(),
         "L0 wins. It must propose A, because A1 reported ⟨0.0, 1, A⟩."
     );
 }

@@ -304,7 +304,9 @@ impl TargetPrompt {
 
     fn describe_selected_command(&self) -> String {
         let describe = |action: &Action| match action {
-            Action::Crash(_) => preview_action_narration(&self.view, &self.state, action),
+            Action::Crash(_) => {
+                preview_action_narration(&self.view, &self.state, action).to_string()
+            }
             _ => describe_upcoming_action(&self.view, &self.state.world, action),
         };
         match self.selected_command() {
