@@ -5,8 +5,10 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use crate::cli::file_io::{CliError, EXIT_INVALID_INPUT, FileKind, print_error};
-use crate::cli::{file_io, storage};
+use crate::cli::error::{CliError, EXIT_INVALID_INPUT};
+use crate::cli::file_io::FileKind;
+use crate::cli::output::print_error;
+use crate::cli::{file_io, output, storage};
 use crate::engine::protocol::{Configuration, Phase, ProtocolContext};
 use crate::engine::syntax::{FileError, Scenario};
 use crate::engine::timeline::{RunTree, run_from_scenario};
@@ -83,7 +85,7 @@ fn check_ids_are_unique(files: &[PathBuf]) -> bool {
         library.add_or_replace_lesson_by_file(lesson);
     }
     for clash in ids.iter().filter_map(|id| library.duplicate_id_warning(id)) {
-        file_io::print_to_stderr(&format!("warning: {clash}"));
+        output::print_to_stderr(&format!("warning: {clash}"));
     }
     true
 }
@@ -97,7 +99,7 @@ fn check_file_and_print(name: &str, text: &str) -> Result<bool, CliError> {
     };
     match report {
         Ok(summary) => {
-            file_io::print(&format!("{name}: ok, {summary}\n"))?;
+            output::print(&format!("{name}: ok, {summary}\n"))?;
             Ok(true)
         }
         Err(errors) => {
@@ -196,7 +198,7 @@ fn check_and_summarize_scenario(name: &str, text: &str) -> Result<String, FileEr
     if scenario.saved_position.is_none()
         && let Some(step) = run.first_step_that_skips_time()
     {
-        file_io::print_to_stderr(&format!(
+        output::print_to_stderr(&format!(
             "warning: {name}: action {step} skips steps that were due earlier; to let the clock \
              run between the lines, write `timetable` instead of `actions`"
         ));
@@ -211,7 +213,7 @@ pub(super) fn warn_of_unsafe_quorums(name: &str, context: &ProtocolContext) {
         let [phase1, phase2] = [Phase::One, Phase::Two]
             .map(|phase| context.quorum(phase, Configuration::Initial).size());
         let acceptors = context.cluster.acceptors;
-        file_io::print_to_stderr(&format!(
+        output::print_to_stderr(&format!(
             "warning: {name}: quorums of {phase1} and {phase2} out of {acceptors} acceptors need \
              not intersect, so two commands can be chosen for one slot; for safety, the sizes must \
              add up to more than {acceptors}"

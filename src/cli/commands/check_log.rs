@@ -3,9 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use crate::cli::file_io;
-use crate::cli::file_io::{CliError, EXIT_INVALID_INPUT, FileKind, print_error, print_to_stderr};
+use crate::cli::error::{CliError, EXIT_INVALID_INPUT};
+use crate::cli::file_io::FileKind;
 use crate::cli::log_check::{LogError, check_log};
+use crate::cli::output::{print_error, print_to_stderr};
+use crate::cli::{file_io, output};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -29,7 +31,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
         [LogVerdict::Passed, LogVerdict::Violation, LogVerdict::Unusable]
             .map(|kind| verdicts.iter().filter(|verdict| **verdict == kind).count());
     if verdicts.len() > 1 {
-        file_io::print(&format!(
+        output::print(&format!(
             "{} logs: {passed} passed, {violations} broke a rule, {unusable} could not be checked\n",
             verdicts.len()
         ))?;
@@ -46,11 +48,11 @@ fn check_and_print(path: &Path) -> Result<LogVerdict, CliError> {
     let log = file_io::open_file_or_stdin(path).map_err(LogError::Io);
     match log.and_then(check_log) {
         Ok(summary) => {
-            file_io::print(&format!("{name}: {summary}\n"))?;
+            output::print(&format!("{name}: {summary}\n"))?;
             Ok(LogVerdict::Passed)
         }
         Err(LogError::Violation(_, diagnostic)) => {
-            file_io::print(&format!("{}\n", diagnostic.render(&name)))?;
+            output::print(&format!("{}\n", diagnostic.render(&name)))?;
             Ok(LogVerdict::Violation)
         }
         Err(LogError::Unusable(diagnostic)) => {

@@ -11,7 +11,7 @@ use std::process::ExitCode;
 use clap::ValueEnum;
 use ratatui::buffer::Buffer;
 
-use crate::cli::file_io::CliError;
+use crate::cli::error::CliError;
 use crate::cli::flags::DisplayFlags;
 use crate::cli::log_check::{UnsupportedReconfiguration, export_log};
 use crate::cli::{file_io, load};

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use html_escape::encode_text;
 use itertools::{Itertools, chain};
 
-use crate::cli::file_io::CliError;
+use crate::cli::error::CliError;
 use crate::cli::{file_io, load};
 use crate::engine::protocol::{OnDuplicateRequest, ProtocolOptions};
 use crate::engine::sim::{ActionKind, Notation};

@@ -14,11 +14,13 @@ use itertools::{Itertools, chain};
 
 use super::speaker_notes;
 use super::speaker_notes::NotesPublisher;
-use crate::cli::file_io::{CliError, DISK_TIMEOUT, FileKind, IfExists, print_error};
+use crate::cli::error::CliError;
+use crate::cli::file_io::{DISK_TIMEOUT, FileKind, IfExists};
 use crate::cli::flags::{ClusterArgs, DisplayFlags};
+use crate::cli::output::print_error;
 use crate::cli::storage::Storage;
 use crate::cli::terminal;
-use crate::cli::{file_io, load, plain, storage};
+use crate::cli::{file_io, load, output, plain, storage};
 use crate::engine::syntax::Scenario;
 use crate::lesson::format::{Lesson, is_lesson_source};
 use crate::tui::app::{App, ContentLibrary, Effect, EffectOutcome, Session};
@@ -73,7 +75,7 @@ fn print_results_of_unlisted_lessons(library: &ContentLibrary) -> Result<(), Cli
     let listed = storage::user_lesson_files();
     let is_listed = |file: &str| listed.iter().any(|path| file_io::display_path(path) == file);
     let unlisted = library.custom_lessons().iter().filter(|lesson| !is_listed(&lesson.file));
-    file_io::print(&unlisted.filter_map(|lesson| result_to_hand_in(library, lesson)).join(""))
+    output::print(&unlisted.filter_map(|lesson| result_to_hand_in(library, lesson)).join(""))
 }
 
 /// Returns a blank line and the student's result, if `lesson` has exercises and they have reached
@@ -301,9 +303,9 @@ fn list_lessons() -> Result<ExitCode, CliError> {
         list += &format!("  {:<id_width$} {status:<13} {}\n", lesson.id, lesson.title);
         results.extend(result_to_hand_in(&library, lesson));
     }
-    file_io::print(&(list + &results))?;
+    output::print(&(list + &results))?;
     for clash in library.duplicate_id_warnings() {
-        file_io::print_to_stderr(&format!("warning: {clash}"));
+        output::print_to_stderr(&format!("warning: {clash}"));
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -6,7 +6,9 @@ use std::process::ExitCode;
 use itertools::Itertools;
 
 use super::check::{LESSON_TEMPLATE, check_lesson_fits_screen};
-use crate::cli::file_io::{CliError, print_to_stderr, write_new_file};
+use crate::cli::error::CliError;
+use crate::cli::file_io::write_new_file;
+use crate::cli::output::print_to_stderr;
 use crate::cli::{file_io, load, storage};
 use crate::engine::syntax::FieldPath;
 use crate::lesson::format::Lesson;

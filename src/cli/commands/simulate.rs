@@ -16,9 +16,10 @@ use serde_json::json;
 use strum::VariantNames;
 
 use super::check::warn_of_unsafe_quorums;
-use crate::cli::file_io;
-use crate::cli::file_io::{CliError, FileKind};
+use crate::cli::error::CliError;
+use crate::cli::file_io::FileKind;
 use crate::cli::flags::ClusterArgs;
+use crate::cli::{file_io, output};
 use crate::engine::protocol::OnDuplicateRequest;
 use crate::engine::sim::{BackOff, Clock, Measurement, Simulation, TimingSetting, TimingSettings};
 use crate::engine::syntax::{FieldError, FieldPath, Scenario, TimedLine};
@@ -223,9 +224,9 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     };
     // With `--save -`, the report would make the run on standard output unreadable.
     if args.save.as_deref().is_some_and(file_io::is_stdio) {
-        file_io::print_to_stderr(report.trim_end());
+        output::print_to_stderr(report.trim_end());
     } else {
-        file_io::print(&report)?;
+        output::print(&report)?;
     }
     if let Some(path) = &args.save {
         file_io::write_new_file(path, &scenario_from_run(&run, "Simulation").to_ron())?;
@@ -289,7 +290,7 @@ impl ProgressLine {
             let _ = write!(io::stderr(), "{message}\r");
         } else {
             self.next_update = Instant::now() + REDIRECTED_PROGRESS_INTERVAL;
-            file_io::print_to_stderr(&message);
+            output::print_to_stderr(&message);
         }
     }
 }

@@ -14,7 +14,7 @@ use ratatui::DefaultTerminal;
 use ratatui::layout::Size;
 use ratatui::widgets::Paragraph;
 
-use crate::cli::file_io::CliError;
+use crate::cli::error::CliError;
 use crate::cli::storage;
 use crate::cli::terminal;
 use crate::engine::narration::describe_upcoming_action;

@@ -10,7 +10,7 @@ use super::garbage_collection;
 pub use super::listing::{CodeLine, Listing, ValueAnnotation};
 use super::listing::{PseudocodeTrace, header, line, listing};
 use super::roles::replica::caches_results;
-use super::roles::{acceptor, client, commander, leader, replica, scout};
+use super::roles::{acceptor, client, commander, leader_pseudocode, replica, scout};
 pub use super::variables::{CodeOwner, Thread};
 use super::variables::{parameters, variables_before};
 use super::view_options::ViewOptions;
@@ -21,7 +21,7 @@ use crate::engine::wording::format_count;
 /// All listings, in display order.
 pub static LISTINGS: [&Listing; 18] = [
     &acceptor::LISTING,
-    &leader::LISTING,
+    &leader_pseudocode::LISTING,
     &scout::LISTING,
     &commander::LISTING,
     &replica::LISTING,
@@ -31,12 +31,12 @@ pub static LISTINGS: [&Listing; 18] = [
     &REPLICA_TIMER,
     &LEADER_TIMER,
     &MISSED_P1A,
-    &leader::FAILURE_DETECTION,
+    &leader_pseudocode::FAILURE_DETECTION,
     &client::LISTING,
     &acceptor::STATE_REDUCTION,
     &replica::LOCAL_READS,
     &replica::RECONFIGURATION,
-    &leader::RECONFIGURATION,
+    &leader_pseudocode::RECONFIGURATION,
     &garbage_collection::LISTING,
 ];
 
@@ -284,7 +284,7 @@ fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: ProcessRef<'_>, branch:
             replica::trace_branch(trace, &before.state, branch);
         }
         (HandlerBranch::Leader(branch), ProcessRef::Leader(before)) => {
-            leader::trace_branch(trace, &before.state, branch);
+            leader_pseudocode::trace_branch(trace, &before.state, branch);
         }
         (HandlerBranch::Scout(branch), ProcessRef::Leader(before)) => {
             scout::trace_branch(trace, &before.state, branch);

@@ -7,11 +7,10 @@ use std::fmt;
 use std::str::FromStr;
 
 use crate::engine::protocol::{
-    Ballot, Cluster, CommandId, Invariant, MessageKind, ProcessId, ProtocolContext, StableField,
+    Ballot, Cluster, CommandId, Invariant, MessageKind, ParseNameError, ProcessId, ProtocolContext,
+    StableField,
 };
-use crate::engine::sim::{
-    Action, Detail, Envelope, Machine, Notation, ParseNameError, ProcessField,
-};
+use crate::engine::sim::{Action, Detail, Envelope, Machine, Notation, ProcessField};
 
 /// What is visible of a run. The default shows all but a few items that only lessons use.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -2,13 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::num::ParseIntError;
 use std::ops::RangeInclusive;
+use std::str::FromStr;
 
-use serde::{Deserialize, Serialize};
+use serde::de::{Error as _, Unexpected};
+use serde::{Deserialize, Deserializer, Serialize};
 
 use super::collections::SharedSet;
 use super::command::CommandId;
-use super::process_id::LeaderId;
+use super::process_id::{LeaderId, ParseNameError, parse_canonical_number};
 
 /// A ballot number, written `seqnum.leader`: `0.1` is the first ballot of leader 1.
 ///
@@ -87,6 +90,42 @@ impl PValue {
 pub fn pmax(pvalues: &SharedSet<PValue>) -> BTreeMap<Slot, PValue> {
     // The pvalues of a slot are in ballot order, and the last one wins.
     pvalues.iter().map(|pvalue| (pvalue.slot, *pvalue)).collect()
+}
+
+impl<'de> Deserialize<'de> for Ballot {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = String::deserialize(deserializer)?;
+        text.parse().map_err(|_| {
+            D::Error::invalid_value(Unexpected::Str(&text), &"a ballot such as \"0.1\"")
+        })
+    }
+}
+
+impl FromStr for Ballot {
+    type Err = ParseNameError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let error = ParseNameError { example: "0.1" };
+        let (seqnum, leader) = text.split_once('.').ok_or(error)?;
+        Ok(Self {
+            seqnum: parse_canonical_number(seqnum).ok_or(error)?,
+            leader: LeaderId(parse_canonical_number(leader).ok_or(error)?),
+        })
+    }
+}
+
+impl FromStr for Slot {
+    type Err = ParseIntError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        text.parse().map(Self)
+    }
+}
+
+impl fmt::Display for Ballot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}", self.seqnum, self.leader.0)
+    }
 }
 
 #[cfg(test)]

@@ -96,7 +96,9 @@ pub use options::{
     LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, OptionValue, P2aRule,
     ProtocolOption, ProtocolOptions,
 };
-pub use process_id::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
+pub use process_id::{
+    AcceptorId, ClientId, LeaderId, ParseNameError, ProcessId, ReplicaId, ServerId,
+};
 pub use quorum::{AcceptorSet, QuorumTally};
 pub use role::{HandlerOutput, Role};
 pub use roles::acceptor::Acceptor;

@@ -1,6 +1,7 @@
 //! Process identifiers.
 
 use std::fmt;
+use std::str::FromStr;
 
 /// Declares the id type of one role: a zero-based index, displayed with a letter, as in `A0`.
 macro_rules! process_id {
@@ -12,6 +13,15 @@ macro_rules! process_id {
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 write!(f, concat!($letter, "{}"), self.0)
+            }
+        }
+
+        impl FromStr for $name {
+            type Err = ParseNameError;
+
+            fn from_str(text: &str) -> Result<Self, Self::Err> {
+                let index = text.strip_prefix($letter).and_then(parse_canonical_number);
+                index.map(Self).ok_or(ParseNameError { example: concat!($letter, "0") })
             }
         }
 
@@ -82,6 +92,33 @@ impl fmt::Display for ProcessId {
             Self::Replica(id) => id.fmt(f),
             Self::Leader(id) => id.fmt(f),
             Self::Acceptor(id) => id.fmt(f),
+        }
+    }
+}
+
+/// The error returned when text is not a valid process or ballot name.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("expected a name such as `{example}`")]
+pub struct ParseNameError {
+    /// A valid name of the expected kind.
+    pub example: &'static str,
+}
+
+/// Parses a number that is written the way it would be displayed, so not `01` or `+1`.
+pub(super) fn parse_canonical_number<N: FromStr + ToString>(digits: &str) -> Option<N> {
+    let number: N = digits.parse().ok()?;
+    (number.to_string() == digits).then_some(number)
+}
+
+impl FromStr for ProcessId {
+    type Err = ParseNameError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        match text.chars().next() {
+            Some('C') => text.parse().map(Self::Client),
+            Some('R') => text.parse().map(Self::Replica),
+            Some('L') => text.parse().map(Self::Leader),
+            _ => text.parse().map(Self::Acceptor),
         }
     }
 }

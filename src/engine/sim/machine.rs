@@ -5,8 +5,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use super::ParseNameError;
-use crate::engine::protocol::{AcceptorId, Cluster, LeaderId, ProcessId, ReplicaId, ServerId};
+use crate::engine::protocol::{
+    AcceptorId, Cluster, LeaderId, ParseNameError, ProcessId, ReplicaId, ServerId,
+};
 
 /// A machine. All processes on it crash and restart together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -40,7 +40,7 @@ pub use history::History;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};
 pub use machine::Machine;
 pub use network::{Envelope, Network};
-pub use notation::{BallotNum, Detail, Notation, ParseNameError};
+pub use notation::{BallotNum, Detail, Notation};
 pub use partition::Partition;
 pub use predicate::{
     AskedVotes, HighestPValues, LastVotes, MessagePattern, Pattern, Predicate, PredicateArg,

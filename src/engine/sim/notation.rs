@@ -1,15 +1,11 @@
-//! Writes messages and pvalues as text, at several levels of detail, and parses the names of
-//! processes (`A1`) and ballots (`0.1`).
+//! Writes messages and pvalues as text, at several levels of detail.
 
 use std::fmt;
-use std::num::ParseIntError;
 use std::str::FromStr;
 
-use serde::de::{Deserialize, Deserializer, Error as _, Unexpected};
-
 use crate::engine::protocol::{
-    AcceptorId, Ballot, ClientId, CommandId, Configuration, LeaderId, Message, Op, OpResult,
-    PValue, ProcessId, ReplicaId, ServerId, SharedSet, Slot,
+    Ballot, CommandId, Configuration, Message, Op, OpResult, PValue, ParseNameError, SharedSet,
+    Slot,
 };
 use crate::engine::wording::format_count;
 
@@ -281,75 +277,6 @@ impl fmt::Display for Message {
     }
 }
 
-// The names of processes, ballots and slots.
-//
-// A process or ballot must be spelled exactly as `Display` writes it: `A01`, `A+1` and `a1` are
-// rejected.
-
-/// The error returned when text is not a valid process or ballot name.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("expected a name such as `{example}`")]
-pub struct ParseNameError {
-    /// A valid name of the expected kind.
-    pub example: &'static str,
-}
-
-/// Parses a number that is written the way it would be displayed.
-fn parse_canonical_number<N: FromStr + ToString>(digits: &str) -> Option<N> {
-    let number: N = digits.parse().ok()?;
-    (number.to_string() == digits).then_some(number)
-}
-
-macro_rules! impl_from_str {
-    ($($name:ident = $letter:literal),+) => {
-        $(impl FromStr for $name {
-            type Err = ParseNameError;
-
-            fn from_str(text: &str) -> Result<Self, Self::Err> {
-                let index = text.strip_prefix($letter).and_then(parse_canonical_number);
-                index.map(Self).ok_or(ParseNameError { example: concat!($letter, "0") })
-            }
-        })+
-    };
-}
-
-impl_from_str! { ClientId = "C", ReplicaId = "R", LeaderId = "L", AcceptorId = "A", ServerId = "S" }
-
-impl FromStr for ProcessId {
-    type Err = ParseNameError;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        match text.chars().next() {
-            Some('C') => text.parse().map(Self::Client),
-            Some('R') => text.parse().map(Self::Replica),
-            Some('L') => text.parse().map(Self::Leader),
-            _ => text.parse().map(Self::Acceptor),
-        }
-    }
-}
-
-impl<'de> Deserialize<'de> for Ballot {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let text = String::deserialize(deserializer)?;
-        text.parse().map_err(|_| {
-            D::Error::invalid_value(Unexpected::Str(&text), &"a ballot such as \"0.1\"")
-        })
-    }
-}
-
-impl FromStr for Ballot {
-    type Err = ParseNameError;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let error = ParseNameError { example: "0.1" };
-        let (seqnum, leader) = text.split_once('.').ok_or(error)?;
-        Ok(Self {
-            seqnum: parse_canonical_number(seqnum).ok_or(error)?,
-            leader: LeaderId(parse_canonical_number(leader).ok_or(error)?),
-        })
-    }
-}
-
 /// Parses and displays a `ballot_num`. `None` is the paper's ⊥, written `0`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BallotNum(pub Option<Ballot>);
@@ -368,19 +295,5 @@ impl fmt::Display for BallotNum {
             Some(ballot) => ballot.fmt(f),
             None => f.write_str("0"),
         }
-    }
-}
-
-impl FromStr for Slot {
-    type Err = ParseIntError;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        text.parse().map(Self)
-    }
-}
-
-impl fmt::Display for Ballot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{}", self.seqnum, self.leader.0)
     }
 }

@@ -14,10 +14,10 @@ use ron::value::RawValue;
 use serde::de::{Error as _, Unexpected};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::{BallotNum, History, Machine, ParseNameError, SetupError, State, World};
+use super::{BallotNum, History, Machine, SetupError, State, World};
 use crate::engine::protocol::{
-    AcceptorId, Ballot, CommandId, CommandName, LeaderId, Message, MessageKind, PValue, ProcessId,
-    QuorumTally, ReplicaId, SharedMap, Slot,
+    AcceptorId, Ballot, CommandId, CommandName, LeaderId, Message, MessageKind, PValue,
+    ParseNameError, ProcessId, QuorumTally, ReplicaId, SharedMap, Slot,
 };
 
 /// The name and parameters of a kind of predicate, for help texts.

@@ -15,8 +15,9 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Widget};
 
-use super::panel::{VALUE_SEPARATOR, code_rows, with_no_break_spaces_in_brackets};
-use super::text::{display_width, highlight_notation, pad_to_width, wrap_line};
+use super::highlight::highlight_notation;
+use super::panel::code_tab::{VALUE_SEPARATOR, code_rows, with_no_break_spaces_in_brackets};
+use super::text::{display_width, pad_to_width, wrap_line};
 use super::theme::{BOLD, DIM, HEALTHY, PLAIN};
 use crate::engine::narration::pseudocode::{ExecutedLine, LineStatus, OwnerCode};
 

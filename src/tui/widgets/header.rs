@@ -14,9 +14,8 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
-use super::text::{
-    display_width, first_fitting_text, highlight_notation, highlight_notation_as_chosen,
-};
+use super::highlight::{highlight_notation, highlight_notation_as_chosen};
+use super::text::{display_width, first_fitting_text};
 use super::theme;
 use super::theme::{BOLD, FAULT, HEALTHY, PLAIN, SELECTED, TITLE_BAR, VIOLATION};
 use crate::engine::narration::{SafetyStatus, progress_wordings};

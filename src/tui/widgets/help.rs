@@ -15,9 +15,8 @@ use ratatui::widgets::{Row, Table, Widget};
 use strum::VariantArray;
 
 use super::ClickAreas;
-use super::text::{
-    display_width, draw_lines, heading_line, highlight_notation, tab_areas, tab_bar_widget,
-};
+use super::highlight::highlight_notation;
+use super::text::{display_width, draw_lines, heading_line, tab_areas, tab_bar_widget};
 use super::theme::{BOLD, ESSENTIAL, PLAIN};
 use crate::tui::app::{ClickTarget, GLOSSARY, HelpPage, KeyGroup, LEGEND, key_help_rows};
 

@@ -19,10 +19,9 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use super::key_bar::draw_input;
+use super::markdown::markdown_rows_with_tight_lists;
 use super::status_lines::style_status_text;
-use super::text::{
-    display_width, draw_lines, heading_line, markdown_rows_with_tight_lists, wrap_line,
-};
+use super::text::{display_width, draw_lines, heading_line, wrap_line};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{ClickAreas, help, popup};
 use crate::engine::wording::truncate;

@@ -14,9 +14,8 @@ use ratatui::layout::{Margin, Rect, Size};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
-use super::text::{
-    display_width, draw_lines, highlight_notation, nth_row, wrap_with_hanging_indent,
-};
+use super::highlight::highlight_notation;
+use super::text::{display_width, draw_lines, nth_row, wrap_with_hanging_indent};
 use super::theme::{BOLD, DIM, PLAIN, VIOLATION};
 use super::{OverlayPlace, theme};
 use crate::engine::wording::truncate;

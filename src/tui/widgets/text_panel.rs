@@ -19,7 +19,8 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
-use super::text::{display_width, draw_lines, markdown_rows, wrap_line};
+use super::markdown::markdown_rows;
+use super::text::{display_width, draw_lines, wrap_line};
 use super::theme::{BOLD, DIM, FAULT, SELECTED, SUCCESS_FILL, VIOLATION};
 use super::{ClickAreas, STANDARD_SCREEN_SIZE};
 use crate::engine::narration::VoteGrid;

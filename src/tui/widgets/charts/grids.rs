@@ -34,9 +34,8 @@ use crate::engine::narration::{
 use crate::engine::protocol::{AcceptorId, AcceptorSet, Ballot, CommandId};
 use crate::engine::wording::{comma_separated, truncate};
 use crate::tui::scene::RunHistory;
-use crate::tui::widgets::text::{
-    display_width, draw_lines, heading_line, highlight_notation, pad_to_width,
-};
+use crate::tui::widgets::highlight::highlight_notation;
+use crate::tui::widgets::text::{display_width, draw_lines, heading_line, pad_to_width};
 use crate::tui::widgets::theme;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN, VIOLATION};
 

@@ -25,7 +25,8 @@ use crate::engine::protocol::{AcceptorId, Configuration, Replica, Slot};
 use crate::engine::wording::{comma_separated, join_with_and};
 use crate::lesson::format::SlotStripSpec;
 use crate::tui::scene::RunHistory;
-use crate::tui::widgets::text::{first_fitting_text, highlight_notation, pad_to_width, wrap_line};
+use crate::tui::widgets::highlight::highlight_notation;
+use crate::tui::widgets::text::{first_fitting_text, pad_to_width, wrap_line};
 use crate::tui::widgets::theme::{self, BOLD, DIM, FAULT, PLAIN};
 
 /// Fits `↑slot_out`, or three acceptors, and a blank.

@@ -22,7 +22,8 @@ use crate::engine::sim::Envelope;
 use crate::tui::app::ClickTarget;
 use crate::tui::scene::picture::MessageState;
 use crate::tui::widgets::ClickAreas;
-use crate::tui::widgets::text::{clipped_column_areas, display_width, message_style};
+use crate::tui::widgets::highlight::message_style;
+use crate::tui::widgets::text::{clipped_column_areas, display_width};
 use crate::tui::widgets::theme::{BOLD, DIM, KEYCAP, PLAIN};
 
 /// More dots than this can't be told apart at a glance, so their number is written instead.

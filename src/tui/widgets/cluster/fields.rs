@@ -17,9 +17,8 @@ use crate::engine::sim::ProcessField;
 use crate::engine::wording::truncate;
 use crate::tui::scene::box_contents::VisibleField;
 use crate::tui::scene::picture::ProcessBox;
-use crate::tui::widgets::text::{
-    display_width, first_fitting_text, highlight_notation, highlight_notation_as_chosen,
-};
+use crate::tui::widgets::highlight::{highlight_notation, highlight_notation_as_chosen};
+use crate::tui::widgets::text::{display_width, first_fitting_text};
 use crate::tui::widgets::theme::{
     BOLD, DIM, PLAIN, SELECTED, WARNING_FILL, command_colors, reversed_keeping_fill,
 };

@@ -26,7 +26,8 @@ use crate::tui::app::ClickTarget;
 use crate::tui::scene::picture::{
     ClusterPicture, MessageState, MessageView, Prominence, Rejection,
 };
-use crate::tui::widgets::text::{display_width, highlight_notation, message_style};
+use crate::tui::widgets::highlight::{highlight_notation, message_style};
+use crate::tui::widgets::text::display_width;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN, REJECTION_FILL, SELECTED};
 use crate::tui::widgets::{ClickAreas, theme};
 

@@ -58,9 +58,8 @@ use ratatui::widgets::{Padding, Widget};
 pub(super) use table::{TableBorder, draw_tables, tables_height};
 
 use super::ClickAreas;
-use super::text::{
-    display_width, first_fitting_text, format_seconds, heading_line, highlight_notation,
-};
+use super::highlight::highlight_notation;
+use super::text::{display_width, first_fitting_text, format_seconds, heading_line};
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, NEUTRAL_FILL, PLAIN, SUCCESS_FILL, rounded_block};
 use crate::engine::narration::ProcessGroup;
 use crate::engine::protocol::{OpResult, QuorumTally};

@@ -26,9 +26,9 @@ use crate::engine::sim::{FailureDetector, ProcessField};
 use crate::engine::wording::{comma_separated, format_count};
 use crate::tui::scene::box_contents::{ReplyStatus, Tally, VisibleField};
 use crate::tui::scene::picture::{NameView, NodeBadge, ProcessBox};
+use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{
-    display_width, draw_lines, first_fitting_text, format_seconds, highlight_notation, nth_row,
-    role_name,
+    display_width, draw_lines, first_fitting_text, format_seconds, nth_row, role_name,
 };
 use crate::tui::widgets::theme;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN, SELECTED};

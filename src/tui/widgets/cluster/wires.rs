@@ -22,7 +22,8 @@ use super::channel::{Route, area_between, cells_between};
 use super::labels::{Direction, MessageLabel};
 use super::stack::LabelSpot;
 use crate::tui::scene::picture::Stroke;
-use crate::tui::widgets::text::{junction_symbol, message_style};
+use crate::tui::widgets::highlight::message_style;
+use crate::tui::widgets::text::junction_symbol;
 use crate::tui::widgets::theme::{DIM, command_colors};
 
 /// The wire of one message.

@@ -28,11 +28,10 @@ use crate::tui::scene::{Scene, StatusLineTopic};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
 use crate::tui::widgets::cluster::TableBorder;
 use crate::tui::widgets::header::verdict_spans;
+use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::sequence::in_panel::message_line;
 use crate::tui::widgets::status_lines::style_status_text;
-use crate::tui::widgets::text::{
-    blank_buffer, buffer_to_string, display_width, draw_lines, highlight_notation,
-};
+use crate::tui::widgets::text::{blank_buffer, buffer_to_string, display_width, draw_lines};
 use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, FAULT, PLAIN};
 use crate::tui::widgets::{
     ClickAreas, STANDARD_SCREEN_SIZE, cluster, help, main_content, menu, panel, text_panel,

@@ -17,9 +17,9 @@ use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, PanelTab, TextI
 use crate::tui::scene::{MainContent, RunHistory, Scene};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
 use crate::tui::widgets::charts::slot_strip::SlotStrip;
-use crate::tui::widgets::panel::{
-    cost_table_lines, process_state_lines, tab_lines, violated_invariants,
-};
+use crate::tui::widgets::panel::costs_tab::cost_table_lines;
+use crate::tui::widgets::panel::state_tab::{process_state_lines, violated_invariants};
+use crate::tui::widgets::panel::tab_lines;
 use crate::tui::widgets::text::role_name;
 use crate::tui::widgets::{help, menu};
 

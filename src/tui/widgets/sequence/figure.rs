@@ -31,7 +31,8 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step};
 use crate::engine::wording::{join_with_and, truncate};
 use crate::tui::scene::RunHistory;
-use crate::tui::widgets::text::{draw_lines, highlight_notation};
+use crate::tui::widgets::highlight::highlight_notation;
+use crate::tui::widgets::text::draw_lines;
 use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 
 /// The limit on the rows of a figure, which keeps its buffer small.

@@ -23,9 +23,8 @@ use crate::engine::sim::{ActionClass, Detail, Envelope, Step};
 use crate::engine::timeline::RunTree;
 use crate::engine::wording::{join_with_and, truncate};
 use crate::tui::scene::RunHistory;
-use crate::tui::widgets::text::{
-    display_width, first_fitting_text, highlight_notation, rejection_style,
-};
+use crate::tui::widgets::highlight::{highlight_notation, rejection_style};
+use crate::tui::widgets::text::{display_width, first_fitting_text};
 use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN};
 
 /// The greatest distance between two lifelines that have captions beside them, in columns.

@@ -27,9 +27,8 @@ use ratatui::widgets::Borders;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step, World};
 use crate::tui::scene::RunHistory;
-use crate::tui::widgets::text::{
-    junction_symbol, line_with_merged_spans, message_style, rejection_style,
-};
+use crate::tui::widgets::highlight::{line_with_merged_spans, message_style, rejection_style};
+use crate::tui::widgets::text::junction_symbol;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN};
 
 /// The least distance between two lifelines, in columns.

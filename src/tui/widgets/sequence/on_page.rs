@@ -25,7 +25,8 @@ use super::lifelines::{DiagramEntry, Lifelines, MIN_SPACING_FOR_FANS, entries_wi
 use crate::engine::protocol::{Ballot, Phase, PhaseRequest, ProcessId};
 use crate::engine::sim::{ActionClass, Envelope, Step};
 use crate::tui::scene::{RunHistory, displayed_messages};
-use crate::tui::widgets::text::{draw_lines, highlight_notation, role_name};
+use crate::tui::widgets::highlight::highlight_notation;
+use crate::tui::widgets::text::{draw_lines, role_name};
 use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN, leader_fill};
 
 /// Fits the steps that decide one command. This is a fixed height, so that a short screen doesn't

@@ -1,0 +1,29 @@
+//! Why a subcommand can fail, and its exit code if it does.
+
+use std::io;
+
+use crate::engine::sim::SetupError;
+use crate::engine::syntax::FileError;
+
+/// Exit code for invalid usage, and for a file that can't be read or written.
+pub(crate) const EXIT_INVALID_INPUT: u8 = 2;
+
+/// The reason a subcommand failed.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum CliError {
+    /// The arguments parsed, but ask for something impossible.
+    #[error("{0}")]
+    Usage(String),
+    /// A file can't be read or written, or is invalid.
+    #[error(transparent)]
+    File(#[from] FileError),
+    #[error(transparent)]
+    Setup(#[from] SetupError),
+    /// The terminal is missing, or an operation on it failed.
+    #[error("can't use the terminal: {0}")]
+    Terminal(io::Error),
+    #[error("can't read the input: {0}")]
+    Input(io::Error),
+    #[error("can't write the output: {0}")]
+    Output(#[from] io::Error),
+}

@@ -1,0 +1,276 @@
+//! Narrates a *takeover*: the step in which a leader's ballot is adopted, and the votes that phase 1
+//! has reported become its proposals.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use itertools::{Itertools, chain};
+
+use super::leader::LeaderStepNarrator;
+use crate::engine::narration::ViewOptions;
+use crate::engine::narration::description::{StepDescription, first_fitting_narration};
+use crate::engine::narration::phrases::{MAX_LISTED, spell_count_with_noun};
+use crate::engine::protocol::{
+    AcceptorId, Ballot, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message, PValue,
+    Phase, ProcessId, ScoutBranch, Slot,
+};
+use crate::engine::sim::{ProcessRef, Step};
+use crate::engine::wording::join_with_and;
+
+/// A command that phase 1 obliges the new leader to propose (invariant C2).
+#[derive(Clone, Copy)]
+struct ForcedProposal {
+    /// The reported pvalue with the highest ballot in its slot.
+    highest_vote: PValue,
+    /// The leader's own proposal for that slot.
+    own_command: Option<CommandId>,
+}
+
+/// What a leader proposes in the step in which its ballot is adopted, in the order of the slots.
+struct Takeover {
+    proposals: Vec<(Slot, CommandId)>,
+    /// The proposals whose commands phase 1 has reported.
+    forced: Vec<ForcedProposal>,
+}
+
+impl Takeover {
+    fn of(step: &Step) -> Self {
+        let (mut proposals, mut forced) = (Vec::new(), Vec::new());
+        for branch in step.handler_branches() {
+            match *branch {
+                HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) => {
+                    proposals.push((pvalue.slot, pvalue.command));
+                }
+                // A buggy leader may pick the wrong pvalue, so only in correct Paxos does its pick
+                // count as forced.
+                HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own })
+                    if step.after.world.context().is_correct_paxos() =>
+                {
+                    forced.push(ForcedProposal { highest_vote: accepted, own_command: own });
+                }
+                _ => {}
+            }
+        }
+        // A slot whose configuration has not adopted the ballot gets no commander yet.
+        let slots: BTreeSet<Slot> = proposals.iter().map(|&(slot, _)| slot).collect();
+        forced.retain(|proposal| slots.contains(&proposal.highest_vote.slot));
+        Self { proposals, forced }
+    }
+
+    /// Returns the forced proposals that the leader didn't have already.
+    fn forced_and_new_to_leader(&self) -> impl Iterator<Item = ForcedProposal> + Clone {
+        self.forced
+            .iter()
+            .copied()
+            .filter(|proposal| proposal.own_command != Some(proposal.highest_vote.command))
+    }
+
+    /// Returns the forced proposal that the narration singles out: the last one that replaces the
+    /// leader's own proposal, or else the only one that is new to the leader.
+    fn proposal_to_narrate(&self) -> Option<ForcedProposal> {
+        let replacement = self
+            .forced_and_new_to_leader()
+            .filter(|proposal| proposal.own_command.is_some())
+            .last();
+        replacement.or_else(|| self.forced_and_new_to_leader().exactly_one().ok())
+    }
+
+    fn forced_slots_and_commands(&self) -> Vec<(Slot, CommandId)> {
+        self.forced
+            .iter()
+            .map(|proposal| (proposal.highest_vote.slot, proposal.highest_vote.command))
+            .collect()
+    }
+}
+
+/// If `step` is a takeover of several slots, returns the details that its narration omits:
+/// `Slots 1 and 3 are free. In slot 4, B (1.1) beats C (0.0).`
+///
+/// The note may also list the forced proposals that the narration doesn't mention. They come last:
+/// the screen may cut off the end of the note, and it shows the leader's `proposals` anyway.
+pub(crate) fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
+    let takeover = Takeover::of(step);
+    let ProcessId::Leader(id) = step.action.envelope()?.to else {
+        return None;
+    };
+    let (world, &(last_slot, _)) = (&step.after.world, takeover.proposals.last()?);
+    let first_slot = world.leader_state(id).gc_slot.max(world.context().options.first_slot);
+    if takeover.forced.is_empty() || last_slot == first_slot {
+        return None;
+    }
+
+    // After a reconfiguration, an unreported slot need not be free: its acceptors may not have been
+    // asked yet.
+    let free_slots_sentence = describe_free_slots(&takeover, first_slot..=last_slot)
+        .filter(|_| !world.context().has_reconfiguration_request());
+    let format_vote =
+        |pvalue: PValue| format!("{} ({})", view.command_name(pvalue.command), pvalue.ballot);
+    let comparisons = takeover.forced.iter().filter_map(|proposal| {
+        let (winner, loser) = (
+            format_vote(proposal.highest_vote),
+            format_vote(highest_competing_vote(step, proposal.highest_vote)?),
+        );
+        let slot = proposal.highest_vote.slot;
+        Some(format!("In slot {slot}, {winner} beats {loser}."))
+    });
+    let sentences = chain(free_slots_sentence, comparisons.take(MAX_LISTED)).collect_vec();
+    let Some(narrated) = takeover.proposal_to_narrate().filter(|_| takeover.forced.len() > 1)
+    else {
+        return (!sentences.is_empty()).then(|| sentences.join(" "));
+    };
+    let mut others = takeover.forced_slots_and_commands();
+    others.retain(|(slot, _)| *slot != narrated.highest_vote.slot);
+    let note = |list| chain(&sentences, [&format!("{id} must also propose {list}.")]).join(" ");
+    let notes = view.proposal_lists_longest_first(&others).map(note);
+    Some(first_fitting_narration(notes))
+}
+
+/// Says for which of `slots` phase 1 has reported no vote. The leader is free to propose anything
+/// there, but a higher ballot may have filled them since.
+fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Option<String> {
+    let reported: BTreeSet<_> =
+        takeover.forced.iter().map(|proposal| proposal.highest_vote.slot).collect();
+    let slots = (slots.start().0..=slots.end().0).map(Slot);
+    let free = slots.filter(|slot| !reported.contains(slot));
+    Some(match &free.take(MAX_LISTED + 1).collect_vec()[..] {
+        [] => return None,
+        [only] => format!("Slot {only} looks free."),
+        many if many.len() > MAX_LISTED => "All unreported slots look free.".to_owned(),
+        few => format!("Slots {} look free.", join_with_and(few)),
+    })
+}
+
+/// Returns the highest reported vote with the slot of `winner` but another command. `step` is the
+/// step that completes the leader's phase 1.
+pub(crate) fn highest_competing_vote(step: &Step, winner: PValue) -> Option<PValue> {
+    reported_votes(step, winner.slot).into_iter().rfind(|vote| vote.command != winner.command)
+}
+
+/// Returns the votes for `slot` that a leader has heard of when `step` completes its phase 1.
+pub(crate) fn reported_votes(step: &Step, slot: Slot) -> BTreeSet<PValue> {
+    let Some(envelope) = step.action.envelope() else {
+        return BTreeSet::new();
+    };
+    let Some(ProcessRef::Leader(leader)) = step.before.world.process(envelope.to) else {
+        return BTreeSet::new();
+    };
+    let scout = leader.state.scouts.get(&leader.state.ballot_num);
+    let reports = chain(scout.map(|scout| &scout.pvalues), envelope.message.reported_pvalues());
+    reports.flat_map(|pvalues| pvalues.range(PValue::range_for_slot(slot))).copied().collect()
+}
+
+impl LeaderStepNarrator<'_> {
+    pub(super) fn describe_becoming_active(self, ballot: Ballot) -> StepDescription {
+        let takeover = Takeover::of(self.step);
+        let text = match takeover.proposal_to_narrate() {
+            Some(proposal) => self.narrate_one_forced_proposal(ballot, proposal),
+            None if takeover.forced.is_empty() => {
+                self.narrate_own_proposals(ballot, &takeover.proposals)
+            }
+            None => self.narrate_forced_proposals(&takeover),
+        };
+        StepDescription { text, summary: format!("{} becomes active", self.id) }
+    }
+
+    /// Says that `ballot` is adopted, followed by the sentence `outcome`.
+    fn adopted_ballot_text(self, ballot: Ballot, outcome: &str) -> String {
+        let after = &self.step.after;
+        let scout_configuration = self.before.scouts.get(&ballot).map(|scout| scout.configuration);
+        let message_configuration = self.delivered_message().and_then(Message::configuration);
+        let configuration = message_configuration.or(scout_configuration).unwrap_or_default();
+        // A promise that is still in flight has not helped to elect the leader.
+        let missing = self.step.handler_branches().find_map(|branch| match branch {
+            HandlerBranch::Scout(ScoutBranch::P1bCounted { waitfor, .. }) => Some(*waitfor),
+            _ => None,
+        });
+        let senders = after.history().acceptors_that_promised(ballot);
+        let counted = senders.filter(|id| !missing.is_some_and(|missing| missing.contains(id)));
+        let quorum = after.world.context().quorum(Phase::One, configuration).with_replies(counted);
+        // A bug can make a leader active without a quorum of promises.
+        if !quorum.is_reached() {
+            let promises = spell_count_with_noun(quorum.replies().count(), "promise");
+            return format!("Ballot {ballot} wins with just {promises}. {outcome}");
+        }
+        let quorum = quorum.noun();
+        format!("Ballot {ballot} has a {quorum}. {outcome}")
+    }
+
+    /// Narrates a takeover in which phase 1 forces no command.
+    fn narrate_own_proposals(self, ballot: Ballot, proposals: &[(Slot, CommandId)]) -> String {
+        let id = self.id;
+        if proposals.is_empty() {
+            return self.adopted_ballot_text(ballot, &format!("{id} is now active."));
+        }
+        let sentence = |list| self.adopted_ballot_text(ballot, &format!("{id} proposes {list}."));
+        first_fitting_narration(self.view.proposal_lists_longest_first(proposals).map(sentence))
+    }
+
+    /// Narrates all forced proposals together, for a takeover in which no single one stands out.
+    fn narrate_forced_proposals(self, takeover: &Takeover) -> String {
+        let Self { view, id, .. } = self;
+        if let [(_, command)] = takeover.proposals[..] {
+            let name = view.command_name(command);
+            let reported = format!("{id} wins. Phase 1 reported {name}");
+            return first_fitting_narration([
+                format!("{reported}, which {id} already meant to propose."),
+                format!("{reported}, its own proposal."),
+            ]);
+        }
+        // Don't list these as all that phase 1 reported. It may also report votes for the slots of
+        // another configuration, which has yet to adopt the ballot.
+        let verb = match takeover.forced_and_new_to_leader().next() {
+            Some(_) => "must propose",
+            None => "keeps",
+        };
+        let wordings = view.proposal_lists_longest_first(&takeover.forced_slots_and_commands());
+        let sentences = wordings.flat_map(|list| {
+            [", as reported", ""].map(|end| format!("{id} wins. It {verb} {list}{end}."))
+        });
+        first_fitting_narration(sentences)
+    }
+
+    /// Narrates one forced proposal of a takeover, and says which reported vote forces it.
+    fn narrate_one_forced_proposal(self, ballot: Ballot, proposal: ForcedProposal) -> String {
+        let Self { view, id, .. } = self;
+        let ForcedProposal { highest_vote, own_command } = proposal;
+        let must_propose =
+            format!("{id} wins. It must propose {}", view.command_name(highest_vote.command));
+        let pvalue = view.pvalue_notation(highest_vote);
+        if highest_competing_vote(self.step, highest_vote).is_some() {
+            return first_fitting_narration([
+                format!("{must_propose}: the highest vote reported is {pvalue}."),
+                format!("{must_propose}: the highest report is {pvalue}."),
+                format!("{must_propose}, the highest vote reported."),
+            ]);
+        }
+        let not_own = own_command.map_or(String::new(), |own_command| {
+            format!(", not {}", view.command_name(own_command))
+        });
+        let reporter = self
+            .reporter_of(ballot, highest_vote)
+            .map_or("an acceptor".to_owned(), |id| id.to_string());
+        first_fitting_narration([
+            format!("{must_propose}{not_own}, because {reporter} reported {pvalue}."),
+            format!("{must_propose}{not_own}: {reporter} reported {pvalue}."),
+            format!("{must_propose}: {reporter} reported {pvalue}."),
+            format!("{must_propose}, which {reporter} reported."),
+        ])
+    }
+
+    /// Returns an acceptor whose promise for `ballot` has told the leader of `pvalue`, or `None` if
+    /// the step doesn't show which one did.
+    ///
+    /// The sender of the `p1b` just delivered comes first, because that message is on screen. A
+    /// scout doesn't record who reported what, and a voter may have lost its disk or voted after
+    /// it promised. So the sender of an earlier `p1b` is named only if it is the sole voter for
+    /// `pvalue` among the acceptors that the scout had counted.
+    fn reporter_of(self, ballot: Ballot, pvalue: PValue) -> Option<AcceptorId> {
+        let (sender, _) = self.step.delivered_reply()?;
+        if self.delivered_message()?.reported_pvalues()?.contains(&pvalue) {
+            return Some(sender);
+        }
+        let counted = self.before.scouts.get(&ballot)?.quorum(self.context()).replies();
+        let voters = self.step.after.history().voters(&pvalue);
+        counted.iter().filter(|&id| voters.contains(id)).exactly_one().ok()
+    }
+}

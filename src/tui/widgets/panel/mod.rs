@@ -1,0 +1,265 @@
+//! Draws the tabbed *panel*. On a wide screen, it is in a *side column*, below two grids. A
+//! lesson's page can also show the contents of the Code and Costs tabs.
+//!
+//! ```text
+//! Log     1   2   3                     the log grid
+//! R0      A  B?   ·
+//! Slot 2: accepted by ─────────────     the vote grid
+//!       A0  A1  A2
+//! 0.0 B  ✓   ·   ·
+//! Events Sequence Code State Costs      the tab bar
+//! 31 L1 keeps B for slot 2              the selected tab
+//! 32 A0 accepts ⟨0.0, 2, B⟩
+//! ```
+
+pub(super) mod code_tab;
+pub(super) mod costs_tab;
+pub(super) mod state_tab;
+
+use std::ops::RangeInclusive;
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Flex, Layout, Margin, Rect, Size};
+use ratatui::text::{Line, Span, Text};
+use ratatui::widgets::Widget;
+
+use self::code_tab::{executed_code_lines, executed_then_full_code_lines};
+use self::costs_tab::{TimedRunMetrics, cost_table_lines};
+use self::state_tab::{invariant_lines, process_state_lines};
+use super::ClickAreas;
+use super::charts::grids;
+use super::charts::grids::log_grid;
+use super::highlight::{highlight_notation, rejection_style};
+use super::sequence::in_panel::{sequence_diagram_lines, step_number_span};
+use super::sequence::on_page;
+use super::text::{draw_lines, heading_line, tab_areas, tab_bar_widget};
+use super::theme::{BOLD, DIM, PLAIN};
+use crate::engine::narration::summarize_step;
+use crate::engine::protocol::Slot;
+use crate::engine::wording::truncate;
+use crate::lesson::LessonFrame;
+use crate::lesson::format::PagePanel;
+use crate::tui::app::{ClickTarget, InputDevice, PanelSize, PanelState, PanelTab};
+use crate::tui::scene::{RunHistory, Scene};
+
+/// Minimum width for showing the log grid and the vote grid side by side.
+const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
+/// The room that the tab bar needs for two spaces between its tabs.
+pub(super) const FULL_TAB_BAR_WIDTH: u16 = 42;
+/// Height of the vote grid, which fits three ballots.
+const VOTE_GRID_ROWS: u16 = 5;
+/// The number of slots whose votes the Log tab lists.
+const LISTED_SLOTS: u32 = 8;
+
+/// Draws the tab bar and the selected tab. Returns the scroll position, clamped to the contents.
+pub(super) fn draw(
+    history: &RunHistory<'_>,
+    panel: PanelState,
+    device: InputDevice,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) -> isize {
+    let mut scroll = panel.scroll();
+    let [tabs, body] = Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
+    draw_tab_bar(panel, tabs, buf, clicks);
+    match TimedRunMetrics::new(history).filter(|_| panel.tab() == PanelTab::Costs) {
+        Some(metrics) => metrics.render(body, buf),
+        None => draw_with_overflow_count(
+            &tab_lines(history, panel, &mut scroll, device, body.as_size()),
+            body,
+            buf,
+        ),
+    }
+    scroll
+}
+
+/// Returns the lines of the selected tab from `scroll` on. Clamps `scroll` to the tab's length.
+pub(super) fn tab_lines(
+    history: &RunHistory<'_>,
+    panel: PanelState,
+    scroll: &mut isize,
+    device: InputDevice,
+    size: Size,
+) -> Vec<Line<'static>> {
+    let Size { width, height } = size;
+    let mut lines = match panel.tab() {
+        PanelTab::Events => {
+            let steps = clamp_scroll_and_select_steps(history, height, scroll);
+            return step_summary_lines(history, steps, width);
+        }
+        PanelTab::Sequence => {
+            let steps = clamp_scroll_and_select_steps(history, height.saturating_sub(1), scroll);
+            return sequence_diagram_lines(history, steps, width);
+        }
+        PanelTab::Costs => match TimedRunMetrics::new(history) {
+            Some(metrics) => metrics.lines(),
+            None => {
+                let hint = match device {
+                    InputDevice::Keyboard => "[t] plots throughput.",
+                    InputDevice::Touch => "Timed mode adds a plot.",
+                };
+                let hint = Line::styled(hint, DIM);
+                [cost_table_lines(history, height), vec![hint]].concat()
+            }
+        },
+        PanelTab::Code if panel.size() == PanelSize::Maximized => {
+            executed_then_full_code_lines(history, width)
+        }
+        PanelTab::Code => executed_code_lines(history, width),
+        PanelTab::State => [
+            process_state_lines(history, panel.inspected(), device, width),
+            invariant_lines(history, width),
+        ]
+        .concat(),
+        PanelTab::Log => log_tab_lines(history, width),
+    };
+    *scroll = (*scroll).clamp(0, lines.len().saturating_sub(height.into()) as isize);
+    lines.split_off(*scroll as usize)
+}
+
+/// Draws the panels that a page shows in place of the cluster. The sequence diagram takes the rows
+/// that the costs leave.
+pub(super) fn draw_sequence_and_costs(
+    history: &RunHistory<'_>,
+    frame: &LessonFrame,
+    area: Rect,
+    buf: &mut Buffer,
+) {
+    let area = area.inner(Margin::new(1, 0));
+    let costs = Text::from(cost_table_lines(history, area.height));
+    let panels = frame.panels.iter().filter(|panel| panel.replaces_cluster());
+    let heights = panels.clone().map(|&panel| {
+        if panel == PagePanel::Costs {
+            Constraint::Length(costs.height() as u16)
+        } else {
+            Constraint::Fill(1)
+        }
+    });
+    let layout = Layout::vertical(heights).flex(Flex::Center).spacing(1);
+    for (&panel, &area) in panels.zip(layout.split(area).iter()) {
+        if panel == PagePanel::Costs {
+            let width = Constraint::Length(costs.width() as u16);
+            (&costs).render(area.centered_horizontally(width), buf);
+        } else {
+            on_page::draw(history, frame.first_step_of_page, area, buf);
+        }
+    }
+}
+
+/// Returns the height that [`draw_log_and_vote_grids`] occupies at the top of the side column
+/// `area`.
+pub(super) fn grids_height(scene: &Scene<'_>, area: Rect) -> u16 {
+    let log_rows = grids::log_grid_height(&scene.history);
+    // The safety proof is about all ballots from m to n, and not only the highest ones.
+    let proof_grid = scene.votes.as_ref().filter(|grid| grid.proof.is_some());
+    let vote_rows = proof_grid.map_or(0, |grid| grid.min_size().height).max(VOTE_GRID_ROWS);
+    if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
+        log_rows.max(vote_rows + 1) + 1
+    } else {
+        log_rows + vote_rows + 1
+    }
+}
+
+pub(super) fn draw_log_and_vote_grids(scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
+    let history = &scene.history;
+    let area = Rect { height: area.height.saturating_sub(1), ..area };
+    let [log, votes] = if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
+        Layout::horizontal([Constraint::Fill(1); 2]).spacing(2).areas(area)
+    } else {
+        Layout::vertical([Constraint::Length(grids::log_grid_height(history)), Constraint::Fill(1)])
+            .areas(area)
+    };
+    log_grid(history, log.as_size()).render(log, buf);
+    match &scene.votes {
+        Some(grid) => grid.render(votes, buf),
+        None => {
+            let heading = heading_line("Accepted by", votes.width);
+            draw_lines([heading, Line::styled("No votes to show.", DIM)], votes, buf);
+        }
+    }
+}
+
+fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let gap = if area.width >= FULL_TAB_BAR_WIDTH { 2 } else { 1 };
+    let tabs = panel.tabs();
+    tab_bar_widget(&tabs, &panel.tab(), gap).render(area, buf);
+    let targets = tabs.iter().copied().map(ClickTarget::Tab);
+    clicks.extend(tab_areas(&tabs, gap, area).zip(targets));
+}
+
+/// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few that are
+/// recorded ahead of the current step. Clamps `scroll` to the run.
+fn clamp_scroll_and_select_steps(
+    history: &RunHistory<'_>,
+    rows: u16,
+    scroll: &mut isize,
+) -> RangeInclusive<u32> {
+    let (rows, step_count) =
+        (i64::from(rows), i64::from(history.run.with_steps().length_including_steps_ahead()));
+    let clamp = |last_listed: i64| last_listed.clamp(rows.min(step_count), step_count);
+    let last_listed_unscrolled = clamp(i64::from(history.run.step_number()) + rows / 4);
+    let last_listed = clamp(last_listed_unscrolled + *scroll as i64);
+    *scroll = (last_listed - last_listed_unscrolled) as isize;
+    (last_listed - rows + 1).max(1) as u32..=last_listed as u32
+}
+
+/// Draws `lines`. If they don't all fit, the last row shows how many are left.
+fn draw_with_overflow_count(lines: &[Line<'_>], area: Rect, buf: &mut Buffer) {
+    let rows = usize::from(area.height);
+    if lines.len() <= rows || rows <= 1 {
+        return draw_lines(lines.iter().cloned(), area, buf);
+    }
+    let (shown, hidden) = lines.split_at(rows - 1);
+    let count = format!("+{} more lines", hidden.len());
+    let lines = shown.iter().cloned().chain([Line::styled(count, DIM)]);
+    draw_lines(lines, area, buf);
+}
+
+/// Returns the log grid, then the vote grids of the newest slots.
+fn log_tab_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
+    let size = Size::new(width, u16::MAX);
+    let mut lines = log_grid(history, size).lines;
+    let last = history.run.history().last_used_slot().map_or(0, |Slot(number)| number);
+    for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
+        if let Some(votes) = &history.vote_grid(Slot(slot))
+            && !votes.rows.is_empty()
+        {
+            lines.extend(votes.lines(size));
+        }
+    }
+    lines
+}
+
+fn step_summary_lines(
+    history: &RunHistory<'_>,
+    numbers: RangeInclusive<u32>,
+    width: u16,
+) -> Vec<Line<'static>> {
+    if numbers.is_empty() {
+        return vec![Line::styled("No steps yet.", DIM)];
+    }
+    let view = &history.view.with_colored_command_names();
+    let current = history.run.step_number();
+    let steps =
+        numbers.filter_map(|number| Some((number, history.run.with_steps().step_at(number)?)));
+    let lines = steps.map(|(number, step)| {
+        let mut line =
+            Line::from_iter([step_number_span(history.run.with_steps(), number), Span::raw(" ")]);
+        let mut messages = step.sent_messages().chain(step.action.envelope());
+        if let Some(rejection) =
+            messages.find_map(|envelope| history.rejection(envelope, Some(step)))
+        {
+            line.push_span(Span::styled("✗ ", rejection_style(rejection)));
+        }
+        let summary =
+            truncate(&summarize_step(view, step), width.saturating_sub(line.width() as u16));
+        line.extend(match number.cmp(&current) {
+            std::cmp::Ordering::Less => highlight_notation(&summary, PLAIN),
+            std::cmp::Ordering::Equal => highlight_notation(&summary, BOLD),
+            std::cmp::Ordering::Greater => Span::styled(summary, DIM).into(),
+        });
+        line
+    });
+    lines.collect()
+}
