@@ -13,7 +13,7 @@ use crate::engine::timeline::link;
 fn giveaways(scene: &Scene<'_>) -> Vec<&'static str> {
     let picture = &scene.picture;
     let is_marked_as_rejection = |message: &MessageView<'_>| {
-        message.rejection.or(scene.history.rejection(message.envelope, None)).is_some()
+        message.rejection.or(scene.run_view.rejection(message.envelope, None)).is_some()
     };
     let mut tallies = picture.nodes.iter().flat_map(|node| &node.tally);
     let giveaways = [
@@ -82,7 +82,7 @@ fn open_questions_and_exported_exercises_do_not_give_their_answers_away() {
 fn task_suggests_no_message() {
     let tui = sample_page(TASK_PAGE);
     let scene = tui.scene();
-    assert_eq!(scene.history.spoiler, Some(Spoiler::Solution));
+    assert_eq!(scene.run_view.spoiler, Some(Spoiler::Solution));
     assert_eq!(highlighted_links(&scene), [""; 0]);
     assert_eq!(giveaways(&scene), ["quorum"]);
 }

@@ -153,7 +153,7 @@ impl TestTab {
     }
 
     fn step_number(&self) -> u32 {
-        self.inner.app().scene().unwrap().history.run.step_number()
+        self.inner.app().scene().unwrap().run_view.run.step_number()
     }
 }
 
@@ -251,7 +251,7 @@ fn timed_link_opens_timed_mode_paused() {
     tab.wait(1);
     tab.press("g");
     tab.wait(2);
-    let now = tab.inner.app().scene().unwrap().history.now;
+    let now = tab.inner.app().scene().unwrap().run_view.now;
     assert_eq!(now, Some(Duration::from_secs(2)));
 }
 

@@ -170,7 +170,7 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
             let first_step = first_diagram_step(&mut app, args, positions)?;
             let scene = Scene::figure(&screen_scene(&app));
             let (cells, arrows) =
-                SequenceFigure::new(&scene.history, first_step)?.render_with_arrows(display);
+                SequenceFigure::new(&scene.run_view, first_step)?.render_with_arrows(display);
             Ok(svg::render(&[cells], &arrows, &title, theme))
         }
         (ExportFormat::Text, ExportView::Sequence) => {
@@ -190,7 +190,7 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
             Ok(figures.iter().map(|figure| widgets::buffer_to_string(figure) + "\n").collect())
         }
         (ExportFormat::Log, _) => {
-            let log = export_log(screen_scene(&app).history.run.with_steps())?;
+            let log = export_log(screen_scene(&app).run_view.run.with_steps())?;
             // The first line describes the cluster, and `check-log` refuses a log with no more.
             if log.lines().count() == 1 { Err(ExportError::NoEvents) } else { Ok(log) }
         }
@@ -206,7 +206,7 @@ fn first_diagram_step(
 ) -> Result<u32, ExportError> {
     let [at_start, at_end] = [positions.start(), positions.end()].map(|&position| {
         app.seek(position);
-        screen_scene(app).history.run.with_steps().actions()
+        screen_scene(app).run_view.run.with_steps().actions()
     });
     if !at_end.starts_with(&at_start) {
         return Err(ExportError::DifferentRuns);
@@ -291,16 +291,16 @@ fn render_view(
     Ok(match args.view {
         ExportView::Cluster => render_cluster(&scene),
         ExportView::Acceptors => {
-            render_cluster(&Scene::exam_figure(&screen, &scene.history.view.acceptors_only()))
+            render_cluster(&Scene::exam_figure(&screen, &scene.run_view.view.acceptors_only()))
         }
         ExportView::Votes => {
-            let mut view = scene.history.view.clone();
+            let mut view = scene.run_view.view.clone();
             view.hide_concept(HideableConcept::Chosen);
             widgets::render_vote_grid(&Scene::exam_figure(&screen, &view), display)
                 .unwrap_or_default()
         }
         ExportView::Sequence => {
-            SequenceFigure::new(&scene.history, first_diagram_step)?.render_as_text(display)
+            SequenceFigure::new(&scene.run_view, first_diagram_step)?.render_as_text(display)
         }
         ExportView::Screen => widgets::render_screen(app, display, size),
     })

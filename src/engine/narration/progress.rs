@@ -1,4 +1,4 @@
-//! Puts the verdict on [`Progress`] into words: whether the cluster can still decide commands, what
+//! Puts a [`ProgressVerdict`] into words: whether the cluster can still decide commands, what
 //! blocks it, and what the user can do about that.
 
 use std::time::Duration;
@@ -8,23 +8,23 @@ use itertools::Itertools;
 use super::cluster_notes::{describe_unreachable, describe_wait};
 use crate::engine::protocol::{LeaderId, Phase, ProcessId, QuorumTally};
 use crate::engine::sim::{
-    Action, Clock, NewCommandBlocker, OptionChange, Progress, Repair, SetChange, State,
+    Action, Clock, NewCommandBlocker, OptionChange, ProgressVerdict, Repair, SetChange, State,
     WaitForReply, World,
 };
 use crate::engine::wording::{format_count, join_with_and, join_with_or};
 
 /// Returns a long and a short wording of `progress`: `stuck: 1 of 3 acceptors is up`, and `stuck`.
-pub(crate) fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {
+pub(crate) fn progress_wordings(world: &World, progress: &ProgressVerdict) -> [String; 2] {
     let (verdict, cause) = match progress {
-        Progress::CanDecide => return ["can decide"; 2].map(String::from),
-        Progress::Duel(elections, slot) => {
+        ProgressVerdict::CanDecide => return ["can decide"; 2].map(String::from),
+        ProgressVerdict::Duel(elections, slot) => {
             ("duel", format!("{elections} elections, slot {slot} undecided"))
         }
-        Progress::AtRisk(blocker) if blocker.stalled_slot().is_some() => {
+        ProgressVerdict::AtRisk(blocker) if blocker.stalled_slot().is_some() => {
             ("stalled", summarize_blocker(world, blocker))
         }
-        Progress::AtRisk(blocker) => ("may stall", summarize_blocker(world, blocker)),
-        Progress::Stuck(blocker) => ("stuck", summarize_blocker(world, blocker)),
+        ProgressVerdict::AtRisk(blocker) => ("may stall", summarize_blocker(world, blocker)),
+        ProgressVerdict::Stuck(blocker) => ("stuck", summarize_blocker(world, blocker)),
     };
     [format!("{verdict}: {cause}"), verdict.to_owned()]
 }
@@ -153,7 +153,7 @@ fn verb_and_object(repair: &Action) -> Option<(&'static str, String)> {
 /// Names the fault that blocks the whole cluster, or else what one process is waiting for.
 pub fn untimed_stall_reason(state: &State) -> Option<String> {
     let world = &state.world;
-    Some(match Progress::of(state, None).structural_blocker() {
+    Some(match ProgressVerdict::of(state, None).structural_blocker() {
         Some(blocker) => describe_blocker(world, blocker),
         None => describe_wait(world, &WaitForReply::find(world)?),
     })
@@ -166,11 +166,11 @@ pub fn timed_stall_reason(state: &State, clock: &Clock, now: Duration) -> Option
     if !clock.is_stalled(now) {
         return None;
     }
-    let progress = Progress::of(state, Some(clock));
+    let progress = ProgressVerdict::of(state, Some(clock));
     if let Some(blocker) = progress.structural_blocker() {
         return Some(describe_blocker(world, blocker));
     }
-    if let Progress::Duel(..) = progress {
+    if let ProgressVerdict::Duel(..) = progress {
         return Some("The leaders keep preempting each other.".to_owned());
     }
     let wait = clock.diagnose_stall(world, now)?;

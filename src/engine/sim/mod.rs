@@ -48,7 +48,7 @@ pub use predicate::{
 };
 pub use preemption::{CannotPreempt, plan_preemption};
 pub use process::{Event, Process, ProcessRef};
-pub use progress::{NewCommandBlocker, Progress, Repair};
+pub use progress::{NewCommandBlocker, ProgressVerdict, Repair};
 pub use setup::{
     ClientRequest, CommandArgument, DirectProposal, InvalidReconfiguration, Setup, SetupError,
 };

@@ -12,7 +12,7 @@ mod annotations;
 mod bug_free_replay;
 mod cursor_tree;
 mod digits;
-mod marks;
+mod jump_targets;
 mod message_queue;
 mod replay;
 mod rows;
@@ -37,6 +37,6 @@ pub use bug_free_replay::BugFreeReplayPlan;
 #[doc(hidden)]
 pub use digits::{Bundle, Digits};
 #[doc(hidden)]
-pub use marks::{MarkKind, TimelineMark};
+pub use jump_targets::{JumpTarget, JumpTargetKind};
 #[doc(hidden)]
 pub use rows::anchor_in_flight;

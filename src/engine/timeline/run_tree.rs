@@ -11,7 +11,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::cursor_tree::{ROOT, Tree, TreeNodeId};
 use super::digits::Digits;
-use super::marks::{MarkKind, TimelineMark, marks_of};
+use super::jump_targets::{JumpTarget, JumpTargetKind, jump_targets_of};
 use super::message_queue::{InFlightMessage, MessageQueue};
 use super::rows::LabelRows;
 use crate::engine::narration::ViewOptions;
@@ -383,8 +383,8 @@ impl RunTree {
 
     /// Returns, for each chosen slot and command, the vote that got it chosen, newest first.
     pub fn quorum_completing_votes(&self) -> impl Iterator<Item = PValue> {
-        self.nodes.current().marks.iter().rev().filter_map(|mark| match mark.kind {
-            MarkKind::Chosen(pvalue) => Some(pvalue),
+        self.nodes.current().jump_targets.iter().rev().filter_map(|target| match target.kind {
+            JumpTargetKind::Chosen(pvalue) => Some(pvalue),
             _ => None,
         })
     }
@@ -443,8 +443,8 @@ impl RunTree {
     /// Returns the notable events of the current branch, such as elections and crashes, in order.
     /// This includes the steps ahead.
     #[doc(hidden)]
-    pub fn marks(&self) -> Vec<TimelineMark> {
-        self.nodes[self.branch_end()].marks.iter().copied().collect()
+    pub fn jump_targets(&self) -> Vec<JumpTarget> {
+        self.nodes[self.branch_end()].jump_targets.iter().copied().collect()
     }
 
     /// Returns the children of the current node, in creation order.
@@ -526,7 +526,7 @@ pub(super) struct Node {
     pub(super) line: Arc<str>,
     pub(super) undo_position: UndoGroupPosition,
     /// The notable events since the root.
-    marks: imbl::Vector<TimelineMark>,
+    jump_targets: imbl::Vector<JumpTarget>,
     /// The costs since the root. Only some nodes store them, to save memory.
     costs_checkpoint: Option<Arc<RunCosts>>,
     /// The parent's `clock_after_step`, unless the timing was changed before this step.
@@ -542,7 +542,7 @@ impl Node {
             step: None,
             line: Arc::default(),
             undo_position: UndoGroupPosition::Ungrouped,
-            marks: imbl::Vector::new(),
+            jump_targets: imbl::Vector::new(),
             costs_checkpoint: Some(Arc::new(RunCosts::new(world))),
             clock_before_step: None,
             clock_after_step: None,
@@ -567,12 +567,12 @@ impl Node {
             clock.observe(time, &step.action, &step.events, &step.after.world);
             line = self.timed_line_of_child(clock, line).to_string();
         }
-        let mut marks = self.marks.clone();
-        marks.extend(marks_of(number, &step));
+        let mut jump_targets = self.jump_targets.clone();
+        jump_targets.extend(jump_targets_of(number, &step));
         Self {
             line: line.into(),
             undo_position: UndoGroupPosition::Ungrouped,
-            marks,
+            jump_targets,
             costs_checkpoint: None,
             clock_before_step,
             message_queue: self.message_queue.after_step(number, &step, is_shown),

@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::run_tree::RunTree;
 use crate::engine::protocol::{LeaderId, Message};
 use crate::engine::sim::{
-    Action, CommandSubmissionMode, Envelope, Progress, action_when_nothing_is_deliverable,
+    Action, CommandSubmissionMode, Envelope, ProgressVerdict, action_when_nothing_is_deliverable,
     election_step_if_leaderless,
 };
 
@@ -48,7 +48,7 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// The messages of crashed senders (class 7) don't delay an election, though, so that the new
 /// leader finds the votes as they were at the crash.
 ///
-/// The schedule never restarts a node or heals the network. A cluster is [stuck](Progress::Stuck)
+/// The schedule never restarts a node or heals the network. A cluster is [stuck](ProgressVerdict::Stuck)
 /// if it can decide no new command. The schedule then only delivers what is in flight, unless a
 /// leader can still finish a slot that it has begun. The result is `None` when a stuck cluster has
 /// nothing left to do, or when every client is waiting for something that can't arrive.
@@ -84,10 +84,11 @@ pub fn run_until_idle(run: &RunTree) -> Option<RunTree> {
 /// A resend doesn't help if the log has stopped at a slot whose commander has given up, or in which
 /// a bug makes acceptors refuse to vote.
 fn is_futile(run: &RunTree, action: &Action) -> bool {
-    let progress = Progress::of(run.state(), None);
+    let progress = ProgressVerdict::of(run.state(), None);
     let has_stalled_slot =
         progress.structural_blocker().is_some_and(|blocker| blocker.stalled_slot().is_some());
-    let is_hopeless = progress.is_stuck() && !Progress::may_finish_open_slot(run.state(), None);
+    let is_hopeless =
+        progress.is_stuck() && !ProgressVerdict::may_finish_open_slot(run.state(), None);
     is_hopeless || has_stalled_slot && matches!(action, Action::Resend(_))
 }
 

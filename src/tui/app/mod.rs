@@ -2,12 +2,12 @@
 //!
 //! The caller reports key presses ([`App::handle_key`]) and elapsed time ([`App::tick`]), and
 //! performs the returned [`Effect`]s. Every key and click becomes an [`AppCommand`], and
-//! `App::update` in `state.rs` shows what each one does. A [`Move`], such as Space or `z`,
+//! `App::update` in `app.rs` shows what each one does. A [`Move`], such as Space or `z`,
 //! depends on the screen, so `update` passes it on to the [`Session`], which is the open run.
 //!
 //! | Module | Holds |
 //! |---|---|
-//! | `state` | The [`App`], which passes each input on to the owner of the state that it changes |
+//! | `app` | The [`App`], which passes each input on to the owner of the state that it changes |
 //! | `input` | The app commands, and the keys that are bound to them |
 //! | `availability` | Whether an app command has anything to act on |
 //! | `handlers` | The app commands that take more than a line of `update` |
@@ -20,6 +20,7 @@
 //! access to those fields is a plain function.
 
 mod animation;
+mod app;
 mod availability;
 mod cycle;
 mod effect;
@@ -35,9 +36,9 @@ mod panel;
 mod plan;
 mod rival_commands;
 mod session;
-mod state;
 mod workspace;
 
+pub use app::{App, LaunchSettings};
 pub use effect::{Effect, EffectOutcome};
 pub use help::{GLOSSARY, HelpPage, LEGEND};
 pub use home::{Home, HomeItem};
@@ -54,7 +55,6 @@ pub use overlay::{
 pub use panel::{PanelFit, PanelSize, PanelState, PanelTab};
 pub use session::guide::{ChoiceRow, Grade, Guide, TextPanel};
 pub use session::{Heading, Session};
-pub use state::{App, LaunchSettings};
 pub use workspace::Workspace;
 
 /// How many steps the model checker takes per [`App::tick`]. They take as long as a redraw or two.

@@ -25,11 +25,11 @@
 pub mod box_contents;
 mod boxes;
 mod disclosure;
-mod history;
 mod input;
 mod messages;
 pub mod picture;
 mod queries;
+mod run_view;
 mod screens;
 mod status_lines;
 mod story;
@@ -37,12 +37,12 @@ mod votes;
 mod wires_and_tags;
 
 pub use disclosure::Spoiler;
-pub use history::{RunHistory, displayed_messages};
 pub use input::{SceneInput, ScreenKind, Selection, SourcePage};
 use picture::ClusterPicture;
 pub use queries::{
     just_sent_messages, main_content, messages_by_box, reports_new_violation, shown_delivery,
 };
+pub use run_view::{RunView, displayed_messages};
 pub use screens::home_menu_picture;
 pub use status_lines::{StatusLine, StatusLineTopic, explain_stall};
 use story::Story;
@@ -51,7 +51,7 @@ pub use votes::vote_grid;
 
 use crate::engine::narration::pseudocode::OwnerCode;
 use crate::engine::narration::{SafetyStatus, VoteGrid};
-use crate::engine::sim::{Action, Progress};
+use crate::engine::sim::{Action, ProgressVerdict};
 use crate::lesson::format::SlotStripSpec;
 use crate::lesson::{LessonFrame, TimedPart};
 
@@ -78,7 +78,7 @@ pub struct Scene<'a> {
     /// Whether any invariant is violated.
     pub safety: SafetyStatus,
     /// Whether the cluster can still decide, or `None` if that is hidden.
-    pub progress: Option<Progress>,
+    pub progress: Option<ProgressVerdict>,
     /// What is chosen in the task's slot, or else in the latest slot, as in `slot 1: A is chosen`.
     pub chosen_headline: Option<String>,
     /// The lines below the cluster, in order.
@@ -88,7 +88,7 @@ pub struct Scene<'a> {
     /// The action that Space applies.
     pub next_action: Option<&'a Action>,
     /// The whole run, for the side panels and the log grid.
-    pub history: RunHistory<'a>,
+    pub run_view: RunView<'a>,
     /// What the picture points out. An exported figure of this scene reuses it.
     story: Story<'a>,
 }

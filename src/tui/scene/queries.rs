@@ -5,9 +5,9 @@ use itertools::Itertools;
 
 use super::MainContent;
 use super::disclosure::{DetailLevel, Disclosure};
-use super::history::{RunHistory, displayed_messages, is_displayed};
 use super::input::{SceneInput, ScreenKind};
 use super::picture::MessageState;
+use super::run_view::{RunView, displayed_messages, is_displayed};
 use crate::engine::sim::{Action, Envelope, Step};
 use crate::lesson::LessonFrame;
 use crate::lesson::format::PagePanel;
@@ -96,5 +96,5 @@ pub fn reports_new_violation(input: &SceneInput<'_>) -> bool {
     let Some(step) = last_step_if_reported(input) else {
         return false;
     };
-    !RunHistory::new(input).describe_violations_of(step).is_empty()
+    !RunView::new(input).describe_violations_of(step).is_empty()
 }

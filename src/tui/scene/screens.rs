@@ -5,11 +5,11 @@ use itertools::{Itertools, chain};
 
 use super::boxes::{client_views, process_boxes, side_views};
 use super::disclosure::{DetailLevel, Disclosure, Spoiler};
-use super::history::RunHistory;
 use super::input::{SceneInput, ScreenKind};
 use super::messages::message_views;
 use super::picture::ClusterPicture;
 use super::queries::{last_step_if_reported, main_content};
+use super::run_view::RunView;
 use super::status_lines::{interactive_status_lines, page_status_lines, plot_status_lines};
 use super::story::Story;
 use super::votes::{chosen_headline, slot_with_votes, vote_grid};
@@ -17,7 +17,7 @@ use super::{NarrationStyle, Scene, TextPlacement};
 use crate::engine::narration::pseudocode::OwnerCode;
 use crate::engine::narration::{HideableConcept, SafetyStatus, ViewOptions};
 use crate::engine::protocol::ProcessId;
-use crate::engine::sim::{Action, Detail, Notation, ProcessField, Progress, Step};
+use crate::engine::sim::{Action, Detail, Notation, ProcessField, ProgressVerdict, Step};
 use crate::lesson::LessonFrame;
 use crate::lesson::format::{LessonTrack, PageKind, PagePanel};
 
@@ -47,17 +47,17 @@ impl<'a> Scene<'a> {
             ScreenKind::Page(frame) if frame.timed_part.is_some() => {
                 let scene = Self {
                     narration: plot_status_lines(input),
-                    ..Self::new(input, RunHistory::new(input), Story::of_plot())
+                    ..Self::new(input, RunView::new(input), Story::of_plot())
                 };
                 scene.with_page_layout(input, frame, TextPlacement::Below)
             }
             ScreenKind::Page(frame) => {
-                let scene = Self::new(input, RunHistory::new(input), Story::of(input));
+                let scene = Self::new(input, RunView::new(input), Story::of(input));
                 let scene = Self {
                     votes: vote_grid(input),
                     narration: page_status_lines(
                         input,
-                        &scene.history,
+                        &scene.run_view,
                         last_step_if_reported(input),
                     ),
                     narration_style: page_narration_style(frame),
@@ -76,49 +76,48 @@ impl<'a> Scene<'a> {
     /// Returns `scene` as a figure to export. The figure highlights the same message as `scene`,
     /// but has neither the narration nor the digit keys that deliver messages.
     pub fn figure(scene: &Self) -> Self {
-        let input = &SceneInput::new(scene.history.run, scene.history.view);
+        let input = &SceneInput::new(scene.run_view.run, scene.run_view.view);
         // The figure of an unsolved task may be handed out as a question, so it hides what a
         // question would hide.
-        let is_question = scene.history.spoiler.is_some();
-        let history = RunHistory {
-            spoiler: is_question.then_some(Spoiler::Answer),
-            ..RunHistory::new(input)
-        };
+        let is_question = scene.run_view.spoiler.is_some();
+        let run_view =
+            RunView { spoiler: is_question.then_some(Spoiler::Answer), ..RunView::new(input) };
         Self {
             main_content: scene.main_content,
             code: scene.code.clone(),
             has_code_panel: scene.has_code_panel,
             slot_strip: scene.slot_strip,
-            ..Self::new(input, history, scene.story.for_figure(is_question))
+            ..Self::new(input, run_view, scene.story.for_figure(is_question))
         }
     }
 
     /// Returns the state of `scene`, in `view`, as the figure of an exam question. Nothing is
     /// highlighted, and rejections and quorums are not marked.
     pub fn exam_figure(scene: &Self, view: &'a ViewOptions) -> Self {
-        let input = &SceneInput::new(scene.history.run, view);
-        let history = RunHistory { spoiler: Some(Spoiler::Answer), ..RunHistory::new(input) };
+        let input = &SceneInput::new(scene.run_view.run, view);
+        let run_view = RunView { spoiler: Some(Spoiler::Answer), ..RunView::new(input) };
         // Keep the slot that is on screen, because a task may be about a slot without votes.
         let slot = scene.votes.as_ref().map(|grid| grid.slot).or_else(|| slot_with_votes(input));
         Self {
-            votes: slot.and_then(|slot| history.vote_grid(slot)),
-            ..Self::new(input, history, Story::default())
+            votes: slot.and_then(|slot| run_view.vote_grid(slot)),
+            ..Self::new(input, run_view, Story::default())
         }
     }
 
     /// Returns what free play and tasks have in common.
     fn interactive(input: &SceneInput<'a>) -> Self {
         let (run, disclosure) = (input.run, Disclosure::of(input));
-        let history = RunHistory::new(input);
-        let progress = disclosure.shows_progress.then(|| Progress::of(run.state(), run.clock()));
-        let scene = Self::new(input, history, Story::of(input));
+        let run_view = RunView::new(input);
+        let progress =
+            disclosure.shows_progress.then(|| ProgressVerdict::of(run.state(), run.clock()));
+        let scene = Self::new(input, run_view, Story::of(input));
         let votes = vote_grid(input).and_then(|grid| match progress {
             // Dueling leaders repeat the chosen slots too, but the header names the undecided one.
             // A violation takes the duel's place there.
-            Some(Progress::Duel(_, slot))
+            Some(ProgressVerdict::Duel(_, slot))
                 if !matches!(scene.safety, SafetyStatus::AgreementViolated(_)) =>
             {
-                history.vote_grid(slot)
+                run_view.vote_grid(slot)
             }
             Some(_) | None => Some(grid),
         });
@@ -127,7 +126,7 @@ impl<'a> Scene<'a> {
             progress,
             narration: interactive_status_lines(
                 input,
-                &history,
+                &run_view,
                 last_step_if_reported(input),
                 disclosure,
             ),
@@ -137,7 +136,7 @@ impl<'a> Scene<'a> {
     }
 
     /// Returns a scene with only the cluster and its safety status.
-    fn new(input: &SceneInput<'a>, history: RunHistory<'a>, story: Story<'a>) -> Self {
+    fn new(input: &SceneInput<'a>, run_view: RunView<'a>, story: Story<'a>) -> Self {
         Self {
             picture: picture(input, &story),
             main_content: main_content(input),
@@ -154,7 +153,7 @@ impl<'a> Scene<'a> {
             narration: Vec::new(),
             narration_style: NarrationStyle::Sentences,
             next_action: input.next_action,
-            history,
+            run_view,
             story,
         }
     }
@@ -202,11 +201,11 @@ impl<'a> Scene<'a> {
 
     /// Returns the pseudocode that `step` ran or, without a step, the handler that runs next.
     fn handler_code(&self, step: Option<&Step>) -> Option<OwnerCode> {
-        let view = &self.history.view.with_colored_command_names();
+        let view = &self.run_view.view.with_colored_command_names();
         if let Some(step) = step {
             return OwnerCode::executed(view, step);
         }
-        let next_step = self.history.run.state().step(self.next_action?.clone()).ok()?;
+        let next_step = self.run_view.run.state().step(self.next_action?.clone()).ok()?;
         OwnerCode::upcoming(view, &next_step)
     }
 }

@@ -10,8 +10,8 @@ use StatusLineTopic::{Caption, Chosen, Explanation, Last, Next, Note, Violation}
 use itertools::chain;
 
 use super::disclosure::Disclosure;
-use super::history::RunHistory;
 use super::input::{SceneInput, ScreenKind};
+use super::run_view::RunView;
 use crate::engine::narration::{
     HideableConcept, StepNarration, describe_upcoming_action, lagging_replica_note, loss_note,
     outdated_leaders, pending_configuration_note, preview_action_narration, repair_advice,
@@ -102,13 +102,13 @@ impl StatusLine {
 /// Returns the caption, and the narration of `step`.
 pub(super) fn page_status_lines(
     input: &SceneInput<'_>,
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     step: Option<&Step>,
 ) -> Vec<StatusLine> {
     let narrates_option_changes = input.view.shows_concept(HideableConcept::RuleChanges);
     let step =
         step.filter(|step| narrates_option_changes || !matches!(step.action, Action::SetOption(_)));
-    caption_and_last_step(history, step)
+    caption_and_last_step(run_view, step)
 }
 
 /// Returns the reason why the plotted run is stalled, if it is.
@@ -119,12 +119,12 @@ pub(super) fn plot_status_lines(input: &SceneInput<'_>) -> Vec<StatusLine> {
 /// Returns the caption, the narration of `step`, the Next line and a note.
 pub(super) fn interactive_status_lines(
     input: &SceneInput<'_>,
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     step: Option<&Step>,
     disclosure: Disclosure,
 ) -> Vec<StatusLine> {
     let run = input.run;
-    let mut lines = caption_and_last_step(history, step);
+    let mut lines = caption_and_last_step(run_view, step);
     if disclosure.shows_notes && run.step_number() == 0 {
         lines.push(StatusLine::new(Last, FIRST_STEP_ADVICE));
     }
@@ -220,14 +220,14 @@ fn note_on_last_step(input: &SceneInput<'_>) -> Option<String> {
     notes.into_iter().flatten().reduce(|text, next| format!("{text} {next}"))
 }
 
-fn caption_and_last_step(history: &RunHistory<'_>, step: Option<&Step>) -> Vec<StatusLine> {
-    let caption = history.run.with_steps().caption().map(|text| StatusLine::new(Caption, text));
-    chain(caption, step.and_then(|step| last_step_line(history, step))).collect()
+fn caption_and_last_step(run_view: &RunView<'_>, step: Option<&Step>) -> Vec<StatusLine> {
+    let caption = run_view.run.with_steps().caption().map(|text| StatusLine::new(Caption, text));
+    chain(caption, step.and_then(|step| last_step_line(run_view, step))).collect()
 }
 
-fn last_step_line(history: &RunHistory<'_>, step: &Step) -> Option<StatusLine> {
-    let view = &history.view.with_colored_command_names();
-    if let Some(violation) = history.describe_violations_of(step).first() {
+fn last_step_line(run_view: &RunView<'_>, step: &Step) -> Option<StatusLine> {
+    let view = &run_view.view.with_colored_command_names();
+    if let Some(violation) = run_view.describe_violations_of(step).first() {
         return Some(StatusLine::new(Violation, violation));
     }
     if let Some(envelope) = step.action.envelope()

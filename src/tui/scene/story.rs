@@ -7,10 +7,10 @@
 
 use itertools::{Itertools, chain};
 
-use super::history::is_displayed;
 use super::input::{SceneInput, ScreenKind};
 use super::picture::Rejection;
 use super::queries::{just_sent_messages, last_step_if_reported, shown_delivery};
+use super::run_view::is_displayed;
 use crate::engine::narration::Milestone;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, Envelope, Step};

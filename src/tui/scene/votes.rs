@@ -2,8 +2,8 @@
 
 use itertools::chain;
 
-use super::history::RunHistory;
 use super::input::{SceneInput, ScreenKind};
+use super::run_view::RunView;
 use crate::engine::narration::{HideableConcept, VoteGrid};
 use crate::engine::protocol::{MessageKind, ProcessId, Slot};
 use crate::engine::sim::{Action, Envelope, ProcessField};
@@ -24,7 +24,7 @@ pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
     };
     let grid_with_votes =
         slots_by_relevance(input).find_map(|slot| nonempty_vote_grid(input, slot))?;
-    slot.map_or(Some(grid_with_votes), |slot| RunHistory::new(input).vote_grid(slot))
+    slot.map_or(Some(grid_with_votes), |slot| RunView::new(input).vote_grid(slot))
 }
 
 /// Returns the grid of the most relevant slot, or `None` if that slot has no votes. There is no
@@ -35,9 +35,9 @@ fn vote_grid_of_most_relevant_slot(input: &SceneInput<'_>) -> Option<VoteGrid> {
 
 /// Returns the most relevant slot whose grid isn't empty, even if the view hides the voting.
 pub(super) fn slot_with_votes(input: &SceneInput<'_>) -> Option<Slot> {
-    let history = RunHistory::new(input);
+    let run_view = RunView::new(input);
     slots_by_relevance(input)
-        .find(|&slot| history.vote_grid(slot).is_some_and(|grid| !grid.rows.is_empty()))
+        .find(|&slot| run_view.vote_grid(slot).is_some_and(|grid| !grid.rows.is_empty()))
 }
 
 /// Returns the grid of `slot`, if it has a vote and the view shows voting or the proof.
@@ -48,7 +48,7 @@ fn nonempty_vote_grid(input: &SceneInput<'_>, slot: Slot) -> Option<VoteGrid> {
         || input.view.shows_concept(HideableConcept::PromisesInVoteGrid);
     let shows_voting = is_about_votes
         && acceptors.any(|id| input.view.shows_field(id.into(), ProcessField::Accepted));
-    let votes = RunHistory::new(input).vote_grid(slot)?;
+    let votes = RunView::new(input).vote_grid(slot)?;
     let is_wanted = shows_voting || input.view.proof.is_some();
     (is_wanted && !votes.rows.is_empty()).then_some(votes)
 }

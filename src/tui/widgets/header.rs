@@ -20,10 +20,10 @@ use super::theme;
 use super::theme::{BOLD, FAULT, HEALTHY, PLAIN, SELECTED, TITLE_BAR, VIOLATION};
 use crate::engine::narration::{SafetyStatus, progress_wordings};
 use crate::engine::protocol::Phase;
-use crate::engine::sim::Progress;
+use crate::engine::sim::ProgressVerdict;
 use crate::engine::wording::truncate;
 use crate::tui::app::App;
-use crate::tui::scene::{RunHistory, Scene, TextPlacement};
+use crate::tui::scene::{RunView, Scene, TextPlacement};
 
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
 /// Fits the short wording of any verdict on progress, such as "stuck" without the reason.
@@ -49,10 +49,10 @@ pub(super) fn draw(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
 
 fn draw_violation_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     let inner = area.inner(Margin::new(1, 0));
-    let mut right = Line::from(format_step_position(&scene.history));
+    let mut right = Line::from(format_step_position(&scene.run_view));
     right.extend(save_warning_spans(app));
     let room = inner.width.saturating_sub(right.width() as u16 + 1);
-    let text = first_fitting_text(scene.safety.wordings(scene.history.view), room);
+    let text = first_fitting_text(scene.safety.wordings(scene.run_view.view), room);
     buf.set_style(area, VIOLATION);
     Line::from(text).render(inner, buf);
     right.right_aligned().render(inner, buf);
@@ -62,8 +62,8 @@ fn draw_violation_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buf
 fn draw_free_play_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     let inner = area.inner(Margin::new(1, 0));
     let width_left_by = |line: &Line<'_>| inner.width.saturating_sub(line.width() as u16 + 2);
-    let mut right = Line::from(Span::styled(format_step_position(&scene.history), BOLD));
-    right.extend(warning_spans(app, &scene.history));
+    let mut right = Line::from(Span::styled(format_step_position(&scene.run_view), BOLD));
+    right.extend(warning_spans(app, &scene.run_view));
     right.push_span(" ");
     right.extend(verdict_spans(scene, width_left_by(&right)));
 
@@ -93,8 +93,8 @@ pub(super) fn verdict_spans(scene: &Scene<'_>, width: u16) -> Vec<Span<'static>>
     let (safety, progress) = (scene.safety, &scene.progress);
     let safety_width = width.saturating_sub(MIN_PROGRESS_WIDTH);
     let mut spans = if safety != SafetyStatus::Holds {
-        bad_verdict('✗', VIOLATION, safety.wordings(scene.history.view), safety_width)
-    } else if scene.history.world().context().is_correct_paxos() {
+        bad_verdict('✗', VIOLATION, safety.wordings(scene.run_view.view), safety_width)
+    } else if scene.run_view.world().context().is_correct_paxos() {
         good_verdict("safe")
     } else {
         good_verdict("safe so far")
@@ -103,13 +103,13 @@ pub(super) fn verdict_spans(scene: &Scene<'_>, width: u16) -> Vec<Span<'static>>
         return spans;
     };
     let room = width.saturating_sub(spans.iter().map(|span| span.width() as u16).sum());
-    let wordings = progress_wordings(scene.history.world(), progress);
+    let wordings = progress_wordings(scene.run_view.world(), progress);
     spans.extend(match progress {
-        Progress::CanDecide => good_verdict(&wordings[0]),
-        Progress::Duel(..) | Progress::AtRisk(_) => {
+        ProgressVerdict::CanDecide => good_verdict(&wordings[0]),
+        ProgressVerdict::Duel(..) | ProgressVerdict::AtRisk(_) => {
             bad_verdict('!', theme::WARNING_FILL, wordings, room)
         }
-        Progress::Stuck(_) => bad_verdict('✗', theme::STUCK_FILL, wordings, room),
+        ProgressVerdict::Stuck(_) => bad_verdict('✗', theme::STUCK_FILL, wordings, room),
     });
     spans
 }
@@ -141,7 +141,7 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
     };
     // The most important part claims its room first.
     let position = claim_room(Line::from(with_leading_gap(&heading.position)));
-    let warnings = claim_room(cut_out_of_bar(warning_spans(app, &scene.history)));
+    let warnings = claim_room(cut_out_of_bar(warning_spans(app, &scene.run_view)));
     let earlier_work = claim_room(Line::from(with_leading_gap(heading.earlier_work)));
     let chosen_headline = chosen_headline.and_then(&mut claim_room);
     let lesson = claim_room(Line::from(with_leading_gap(&heading.lesson)));
@@ -162,17 +162,17 @@ fn cut_out_of_bar(mut warnings: Vec<Span<'static>>) -> Line<'static> {
     warnings.into_iter().map(cut_out).collect()
 }
 
-fn format_step_position(history: &RunHistory<'_>) -> String {
+fn format_step_position(run_view: &RunView<'_>) -> String {
     let (step, last) =
-        (history.run.step_number(), history.run.with_steps().length_including_steps_ahead());
-    let time = history.now.map(|now| format!("{:.2} s  ", now.as_secs_f64())).unwrap_or_default();
+        (run_view.run.step_number(), run_view.run.with_steps().length_including_steps_ahead());
+    let time = run_view.now.map(|now| format!("{:.2} s  ", now.as_secs_f64())).unwrap_or_default();
     if step == last { format!("{time}step {step}") } else { format!("{time}step {step} of {last}") }
 }
 
 /// Returns the warning labels for enabled bugs, unusual quorums and save errors.
-fn warning_spans(app: &App, history: &RunHistory<'_>) -> Vec<Span<'static>> {
+fn warning_spans(app: &App, run_view: &RunView<'_>) -> Vec<Span<'static>> {
     let mut spans = Vec::new();
-    if let Some(label) = rule_change_label(history) {
+    if let Some(label) = rule_change_label(run_view) {
         spans.extend([Span::raw("  "), label]);
     }
     spans.extend(save_warning_spans(app));
@@ -180,8 +180,8 @@ fn warning_spans(app: &App, history: &RunHistory<'_>) -> Vec<Span<'static>> {
 }
 
 /// Returns the label for enabled bugs or unusual quorums, if there are any.
-pub(super) fn rule_change_label(history: &RunHistory<'_>) -> Option<Span<'static>> {
-    let context = history.world().context();
+pub(super) fn rule_change_label(run_view: &RunView<'_>) -> Option<Span<'static>> {
+    let context = run_view.world().context();
     if !context.is_correct_paxos() {
         let text = match context.options.bugs.len() {
             1 => "bug enabled".to_owned(),
@@ -192,7 +192,7 @@ pub(super) fn rule_change_label(history: &RunHistory<'_>) -> Option<Span<'static
         Some(Span::styled(text, FAULT.patch(BOLD)))
     } else if context.options.phase1_quorum.or(context.options.phase2_quorum).is_some() {
         let [first, second] =
-            [Phase::One, Phase::Two].map(|phase| history.world().current_quorum(phase).size());
+            [Phase::One, Phase::Two].map(|phase| run_view.world().current_quorum(phase).size());
         Some(Span::raw(format!("quorums {first}, {second}")))
     } else {
         None

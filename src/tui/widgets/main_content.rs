@@ -51,7 +51,7 @@ impl CodeAndLogPanels {
     pub(super) fn new(scene: &Scene<'_>, area: Rect) -> Self {
         let width = area.width.saturating_sub(2).min(MAX_PANEL_WIDTH);
         let free_rows = rows_left_by_boxes(scene, area);
-        let strip = scene.slot_strip.map(|spec| SlotStrip::new(&scene.history, spec, width));
+        let strip = scene.slot_strip.map(|spec| SlotStrip::new(&scene.run_view, spec, width));
         let log = strip.map_or_else(Vec::new, |strip| strip.lines());
         let log_rows = log.len() as u16;
         let room_for_code = free_rows.and_then(|rows| rows.checked_sub(log_rows));
@@ -126,7 +126,7 @@ pub(super) fn draw_without_code_or_log(
     match scene.main_content {
         MainContent::Plot(part) => draw_timed_run(scene, part, area, buf, clicks),
         MainContent::SequenceOrCosts(frame) => {
-            draw_sequence_and_costs(&scene.history, frame, area, buf);
+            draw_sequence_and_costs(&scene.run_view, frame, area, buf);
         }
         MainContent::Cluster => _ = cluster::draw(&scene.picture, None, area, buf, clicks),
     }
@@ -160,13 +160,13 @@ pub(super) fn draw_with_grids(
     // Draw the log grid only on the largest side of a partition. On a smaller side, it would
     // suggest that this side knows those logs.
     if grids.largest_side.intersects(upper) {
-        log_grid(&scene.history, upper.as_size()).render(upper, buf);
+        log_grid(&scene.run_view, upper.as_size()).render(upper, buf);
     }
 }
 
 /// Draws the metrics in timed mode. Otherwise draws the vote grid, below `gap` blank rows.
 fn draw_votes_or_metrics(scene: &Scene<'_>, area: Rect, gap: u16, buf: &mut Buffer) {
-    if let Some(metrics) = TimedRunMetrics::new(&scene.history) {
+    if let Some(metrics) = TimedRunMetrics::new(&scene.run_view) {
         metrics.draw_compact(area, buf);
     } else if let Some(grid) = &scene.votes {
         let [_, area] = Layout::vertical([Length(gap), Fill(1)]).areas(area);
@@ -188,7 +188,7 @@ fn draw_timed_run(
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
-    let Some(clock) = scene.history.run.clock() else {
+    let Some(clock) = scene.run_view.run.clock() else {
         return;
     };
     let leader_rows = if area.height >= MIN_HEIGHT_FOR_LEADERS { LEADER_ROWS } else { 0 };

@@ -4,7 +4,7 @@
 use paxoscope::engine::protocol::{Cluster, LeaderId, OnDuplicateRequest, OnPreempted, ProcessId};
 use paxoscope::engine::sim::{
     AcceptorStatus, Action, ActionKind, CommandSubmissionMode, ElectionReason, Machine,
-    NewCommandBlocker, Progress, Setup, WaitCause, WaitForReply, World,
+    NewCommandBlocker, ProgressVerdict, Setup, WaitCause, WaitForReply, World,
 };
 use paxoscope::engine::syntax::format_action;
 use paxoscope::engine::timeline::{RunTree, suggested_action};
@@ -131,7 +131,7 @@ fn verdict_blames_the_blocked_leader_that_answers_the_pings() {
     ] {
         let mut run = new_run(3);
         run.apply_line(&format!("{elections}; partition L0 L2 | A0 A1")).unwrap();
-        let progress = Progress::of(run.state(), None);
+        let progress = ProgressVerdict::of(run.state(), None);
         let blames_l0 = matches!(
             progress.structural_blocker(),
             Some(NewCommandBlocker::DefersToBlockedLeader(LeaderId(1), LeaderId(0), _))
@@ -199,9 +199,10 @@ fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
         if response_count(run.world()) >= goal {
             return;
         }
-        let progress = Progress::of(run.state(), None);
-        let (Progress::Stuck(NewCommandBlocker::DefersToBlockedLeader(_, leader, _))
-        | Progress::AtRisk(NewCommandBlocker::DefersToBlockedLeader(_, leader, _))) = progress
+        let progress = ProgressVerdict::of(run.state(), None);
+        let (ProgressVerdict::Stuck(NewCommandBlocker::DefersToBlockedLeader(_, leader, _))
+        | ProgressVerdict::AtRisk(NewCommandBlocker::DefersToBlockedLeader(_, leader, _))) =
+            progress
         else {
             panic!("{progress:?}")
         };

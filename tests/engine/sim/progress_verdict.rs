@@ -1,4 +1,4 @@
-//! [`Progress`] predicts by rules whether a cluster can decide a new command or is stuck. Some
+//! [`ProgressVerdict`] predicts by rules whether a cluster can decide a new command or is stuck. Some
 //! of these tests compare that verdict with what happens in timed mode, whose clock never consults
 //! the verdict. The others pin it down in scripted corner cases.
 
@@ -8,7 +8,7 @@ use itertools::Itertools;
 use paxoscope::engine::protocol::{Bug, LeaderId, LocalDelivery, OnPreempted, Op, Phase, Slot};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
-    Action, ActionKind, BackOff, CommandSubmissionMode, NewCommandBlocker, Progress, Repair,
+    Action, ActionKind, BackOff, CommandSubmissionMode, NewCommandBlocker, ProgressVerdict, Repair,
     Simulation, State, TimingSettings,
 };
 use paxoscope::engine::timeline::{RunTree, TimedRun, next_timed_action, suggested_action};
@@ -108,12 +108,14 @@ fn with_clock(run: &RunTree) -> Simulation {
 fn verdict_predicts_whether_a_new_command_is_decided() {
     let check = |seed| {
         let run = random_run(seed);
-        let progress = Progress::of(run.state(), run.clock());
+        let progress = ProgressVerdict::of(run.state(), run.clock());
         match progress {
-            Progress::CanDecide if decides_new_command(with_clock(&run), 120) => "can decide",
-            Progress::Stuck(_) if !decides_new_command(with_clock(&run), 20) => "stuck",
-            Progress::AtRisk(_) | Progress::Duel(..) => "open",
-            Progress::CanDecide | Progress::Stuck(_) => {
+            ProgressVerdict::CanDecide if decides_new_command(with_clock(&run), 120) => {
+                "can decide"
+            }
+            ProgressVerdict::Stuck(_) if !decides_new_command(with_clock(&run), 20) => "stuck",
+            ProgressVerdict::AtRisk(_) | ProgressVerdict::Duel(..) => "open",
+            ProgressVerdict::CanDecide | ProgressVerdict::Stuck(_) => {
                 println!("seed {seed}: {progress:?}");
                 "wrong"
             }
@@ -144,18 +146,18 @@ fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
         let mut run = random_run(seed);
         run.set_timing(None).unwrap();
         let is_safe = run.state().monitor.ever_violated_invariants().is_empty();
-        if !is_safe || !Progress::of(run.state(), None).is_stuck() {
+        if !is_safe || !ProgressVerdict::of(run.state(), None).is_stuck() {
             continue;
         }
         // The steps are limited, because dueling leaders never run out of messages.
         while let Some(action) = suggested_action(&run, CommandSubmissionMode::Continuous)
             && run.step_number() < 500
         {
-            let may_finish = Progress::may_finish_open_slot(run.state(), None);
+            let may_finish = ProgressVerdict::may_finish_open_slot(run.state(), None);
             // An open slot may hold a reconfiguration. Once that is in phase 2, the verdict is only
             // "may stall", and the clients and timers go on.
             let is_in_doubt = is_reconfiguration_in_phase_2(run.state())
-                && matches!(Progress::of(run.state(), None), Progress::AtRisk(_));
+                && matches!(ProgressVerdict::of(run.state(), None), ProgressVerdict::AtRisk(_));
             assert!(
                 action.kind() == ActionKind::Deliver || may_finish || is_in_doubt,
                 "seed {seed}"
@@ -172,9 +174,9 @@ fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
         for actions in repairs {
             let mut run = run.clone();
             actions.into_iter().try_for_each(|action| run.apply(action)).unwrap();
-            let progress = Progress::of(run.state(), None);
+            let progress = ProgressVerdict::of(run.state(), None);
             assert!(!progress.is_stuck(), "seed {seed}");
-            if progress == Progress::CanDecide {
+            if progress == ProgressVerdict::CanDecide {
                 assert!(decides_another_slot(with_clock(&run), 120), "seed {seed}");
                 repaired += 1;
             }
@@ -190,7 +192,11 @@ fn leader_does_not_defer_to_a_rival_if_either_the_ping_or_the_pong_is_lost() {
         run.apply("elect L0; deliver all; elect L1; deliver all");
         run.apply(&format!("partition {link}"));
         let rivals = NewCommandBlocker::CompetingLeaders(LeaderId(0), LeaderId(1));
-        assert_eq!(Progress::of(&run.state, None), Progress::AtRisk(rivals), "{link}");
+        assert_eq!(
+            ProgressVerdict::of(&run.state, None),
+            ProgressVerdict::AtRisk(rivals),
+            "{link}"
+        );
     }
 }
 
@@ -198,16 +204,16 @@ fn leader_does_not_defer_to_a_rival_if_either_the_ping_or_the_pong_is_lost() {
 fn one_election_for_each_leader_is_not_yet_a_duel() {
     let mut run = Run::new("options: (on_preempted: rescout)");
     run.apply("propose L0 1 A; elect L0; elect L1");
-    assert!(matches!(Progress::of(&run.state, None), Progress::AtRisk(_)));
+    assert!(matches!(ProgressVerdict::of(&run.state, None), ProgressVerdict::AtRisk(_)));
     run.apply("elect L0");
-    assert_eq!(Progress::of(&run.state, None), Progress::Duel(3, Slot(1)));
+    assert_eq!(ProgressVerdict::of(&run.state, None), ProgressVerdict::Duel(3, Slot(1)));
 }
 
 #[test]
 fn active_leader_that_may_be_preempted_needs_a_phase_1_quorum() {
     let mut run = Run::new("options: (phase1_quorum: 3, phase2_quorum: 1)");
     run.apply("elect L0; deliver all; elect L1; deliver L1>A0; crash L1; crash A2");
-    let progress = Progress::of(&run.state, None);
+    let progress = ProgressVerdict::of(&run.state, None);
     let blocker = progress.structural_blocker();
     assert!(matches!(blocker, Some(NewCommandBlocker::NoQuorum(_, Phase::One, _))), "{progress:?}");
 }
@@ -218,7 +224,7 @@ fn replica_is_behind_if_only_the_acceptors_remember_that_slots_were_collected() 
         Run::new("cluster: (replicas: 3, leaders: 1), options: (garbage_collection: true)");
     run.apply("crash R2; elect L0; put k v; deliver all");
     run.apply("crash R0; crash R1; restart R2; restart L0");
-    let progress = Progress::of(&run.state, None);
+    let progress = ProgressVerdict::of(&run.state, None);
     let blocker = progress.structural_blocker();
     assert!(matches!(blocker, Some(NewCommandBlocker::ReplicaBehind(_))), "{progress:?}");
 }
@@ -228,7 +234,7 @@ fn commander_that_has_exited_blocks_nothing_while_its_preempted_is_in_flight() {
     let mut run = Run::new("options: (local: stepped)");
     run.apply("elect L0; deliver all; elect L1; deliver L1>A0; crash L1");
     run.apply("propose L0 1 A; deliver L0>A0 p2a; deliver A0>L0 p2b");
-    assert_eq!(Progress::of(&run.state, None), Progress::CanDecide);
+    assert_eq!(ProgressVerdict::of(&run.state, None), ProgressVerdict::CanDecide);
 }
 
 #[test]
@@ -236,5 +242,5 @@ fn promise_in_flight_does_not_count_as_a_vote_for_an_open_slot() {
     let mut run = Run::new("cluster: (leaders: 1)");
     run.apply("propose L0 1 A; elect L0; deliver L0>A2 p1a; phase1 L0 A0 A1");
     run.apply("partition L0 > A1 A2");
-    assert!(!Progress::may_finish_open_slot(&run.state, None));
+    assert!(!ProgressVerdict::may_finish_open_slot(&run.state, None));
 }

@@ -11,7 +11,7 @@ use paxoscope::engine::protocol::{
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
     Action, AwaitedReply, BackOff, CommandSubmissionMode, Machine, NewCommandBlocker, Partition,
-    Progress, Setup, Simulation, State, TimingSettings, WaitCause, WaitForReply, World,
+    ProgressVerdict, Setup, Simulation, State, TimingSettings, WaitCause, WaitForReply, World,
 };
 use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::{RunTree, TimedRun, suggested_action};
@@ -249,7 +249,7 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let wait = run.clock().diagnose_stall(world, now).unwrap();
     println!("seed {seed}: {}", timed_stall_reason(run.state(), run.clock(), now).unwrap());
     let is_duel = |run: &Simulation| {
-        matches!(Progress::of(run.state(), Some(run.clock())), Progress::Duel(..))
+        matches!(ProgressVerdict::of(run.state(), Some(run.clock())), ProgressVerdict::Duel(..))
     };
     if is_duel(&run) {
         check_awaited(world, &wait);
@@ -278,7 +278,7 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     };
     let later = run.clock().diagnose_stall(&run.state().world, now + Duration::from_secs(40));
     let is_explained = later.is_some_and(|wait| wait.needs_intervention())
-        || Progress::of(run.state(), Some(run.clock())) != Progress::CanDecide;
+        || ProgressVerdict::of(run.state(), Some(run.clock())) != ProgressVerdict::CanDecide;
     assert!(
         if kind.is_some() { !has_resumed } else { has_resumed || is_explained },
         "seed {seed}: {wait:?}"
@@ -316,7 +316,7 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
     println!("seed {seed}: {}", untimed_stall_reason(run.state()).unwrap());
     // The schedule submits no command to a stuck cluster, so there may be no waiting process.
     // It also ends at a slot that a commander has given up on, which is then the stated reason.
-    let progress = Progress::of(run.state(), None);
+    let progress = ProgressVerdict::of(run.state(), None);
     let stalled_slot = progress.structural_blocker().and_then(NewCommandBlocker::stalled_slot);
     if let Some(slot) = stalled_slot {
         assert_eq!(run.history().decided_commands_in_slot(slot).count(), 0);

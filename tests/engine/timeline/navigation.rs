@@ -1,11 +1,11 @@
-//! Moving around in a [`RunTree`]: branches, jumps, and marks (notable steps, such as elections).
+//! Moving around in a [`RunTree`]: branches, jumps, and jump targets (notable steps, such as elections).
 
 use std::collections::BTreeMap;
 
 use paxoscope::engine::protocol::{Bug, ClientId, LeaderId, ProtocolOptions};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{Action, NotEnabled, RunCosts, Setup, State};
-use paxoscope::engine::timeline::{MarkKind, RunTree, TreeNodeId};
+use paxoscope::engine::timeline::{JumpTargetKind, RunTree, TreeNodeId};
 
 use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
 use crate::common::random_run::Schedule;
@@ -70,12 +70,14 @@ fn branches_are_listed_depth_first() {
 #[test]
 fn marks_follow_the_current_branch() {
     let marks = |run: &RunTree| -> Vec<String> {
-        run.marks()
+        run.jump_targets()
             .into_iter()
             .map(|mark| match mark.kind {
-                MarkKind::Election(ballot) => format!("{} election {ballot}", mark.step),
-                MarkKind::Chosen(pvalue) => format!("{} chosen {}", mark.step, pvalue.command),
-                MarkKind::Crash(machine) => format!("{} crash {machine}", mark.step),
+                JumpTargetKind::Election(ballot) => format!("{} election {ballot}", mark.step),
+                JumpTargetKind::Chosen(pvalue) => {
+                    format!("{} chosen {}", mark.step, pvalue.command)
+                }
+                JumpTargetKind::Crash(machine) => format!("{} crash {machine}", mark.step),
                 kind => format!("{} {kind:?}", mark.step),
             })
             .collect()

@@ -1,7 +1,7 @@
 //! Keys do what their labels and notices say, also in timed mode and with a bug on.
 
 use paxoscope::engine::protocol::{Bug, OnPreempted};
-use paxoscope::engine::sim::{BackOff, Progress};
+use paxoscope::engine::sim::{BackOff, ProgressVerdict};
 use paxoscope::engine::timeline::run_until_idle;
 use paxoscope::lesson::lesson_frames;
 
@@ -29,7 +29,7 @@ fn duel_holds_after_any_earlier_elections() {
     }
     let mut tui = sandbox();
     tui.press("e L 1 > D").repeat("space", 60);
-    assert!(matches!(Progress::of(tui.run_tree().state(), None), Progress::Duel(..)));
+    assert!(matches!(ProgressVerdict::of(tui.run_tree().state(), None), ProgressVerdict::Duel(..)));
     assert_eq!(chosen_slot_count(&tui), 0);
 }
 

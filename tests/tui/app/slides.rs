@@ -293,7 +293,7 @@ fn clicker_alone_shows_the_duel_and_its_end_on_one_plot() {
     assert!(!tui.app.needs_frequent_ticks(), "the page opens paused");
 
     tui.press("page-down").wait(2_500);
-    let now = tui.scene().history.now.unwrap();
+    let now = tui.scene().run_view.now.unwrap();
     assert_eq!(now.as_secs(), 7, "the part plays from 5 s on");
     tui.wait(5_000);
     assert!(!tui.app.needs_frequent_ticks());

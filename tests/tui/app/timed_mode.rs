@@ -31,7 +31,7 @@ fn clock(tui: &Tui) -> &Clock {
 }
 
 fn displayed_time(tui: &Tui) -> Duration {
-    tui.scene().history.now.unwrap()
+    tui.scene().run_view.now.unwrap()
 }
 
 fn is_stalled(tui: &Tui) -> bool {

@@ -109,7 +109,7 @@ fn unbreakable_parts(word: &str) -> Vec<&str> {
 
 fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
     let is_narrated = scene.narration.iter().any(|line| line.topic.is_last_step());
-    let step = scene.history.run.with_steps().last_step().filter(|_| is_narrated);
+    let step = scene.run_view.run.with_steps().last_step().filter(|_| is_narrated);
     // A field that a crash erases is shown as "lost", and not with a new value.
     let Some(step) = step.filter(|step| {
         !matches!(step.action, Action::Crash(_) | Action::Restart(_) | Action::Wipe(_))
@@ -136,12 +136,12 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
                     ProcessField::Proposals | ProcessField::Decisions | ProcessField::Log
                 )
             );
-        let is_listed = scene.history.view.shows_in_box(process, field);
+        let is_listed = scene.run_view.view.shows_in_box(process, field);
         if let Some(entry) = new_entries.next_back()
             && has_line
-            && scene.history.view.shows_process(process)
+            && scene.run_view.view.shows_process(process)
         {
-            let notation = scene.history.view.notation(Detail::Compact);
+            let notation = scene.run_view.view.notation(Detail::Compact);
             let mut texts = vec![without_whitespace(&notation.value(entry))];
             if let FieldValue::CommandInSlot(_, command) = entry {
                 texts.push(format!("→{}⟩", notation.command(*command)));

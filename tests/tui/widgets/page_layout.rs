@@ -138,7 +138,7 @@ fn drop_prompt_suggests_the_highlighted_message() {
         let scene = tui.scene();
         // A rejection of a hidden kind is drawn for one step, but can't be picked.
         let mut in_flight = scene.picture.messages.iter().filter(|message| {
-            message.is_in_flight() && scene.history.view.shows_message(message.envelope)
+            message.is_in_flight() && scene.run_view.view.shows_message(message.envelope)
         });
         let highlighted = in_flight.find(|message| message.prominence == Prominence::Highlighted);
         if let Some(envelope) = highlighted.map(|message| message.envelope.clone()) {

@@ -98,7 +98,7 @@ fn phone_shows_the_whole_path_of_a_command() {
 /// Returns the rows of the diagram of the whole run. The first row has the processes' names.
 fn figure_rows(tui: &Tui) -> Vec<Vec<char>> {
     let scene = tui.scene();
-    let figure = SequenceFigure::new(&scene.history, 1).unwrap();
+    let figure = SequenceFigure::new(&scene.run_view, 1).unwrap();
     let text = widgets::buffer_to_string(&figure.render_as_text(DisplayOptions::default()));
     text.lines().map(|row| row.chars().collect()).collect()
 }
@@ -148,7 +148,7 @@ fn text_about_a_crash_does_not_cover_the_cross_on_the_lifeline() {
 /// Checks the arrows of characters against the graphical ones, which slant from the sending step.
 fn check_where_arrows_start(tui: &Tui, first_step: u32) {
     let scene = tui.scene();
-    let figure = SequenceFigure::new(&scene.history, first_step).unwrap();
+    let figure = SequenceFigure::new(&scene.run_view, first_step).unwrap();
     let cells = figure.render_as_text(DisplayOptions::default());
     let text = widgets::buffer_to_string(&cells);
     // The first step is in row 2. A message that was sent before that step starts in row 1.

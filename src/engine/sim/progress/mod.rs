@@ -18,7 +18,7 @@
 //!
 //! A verdict may name a [`NewCommandBlocker`]: what would stop a command that nobody has submitted
 //! yet. When a run comes to a halt, the user is told of that blocker if it is
-//! [structural](Progress::structural_blocker), such as a missing quorum. Otherwise they are told
+//! [structural](ProgressVerdict::structural_blocker), such as a missing quorum. Otherwise they are told
 //! which reply the work under way is waiting for: see [`WaitForReply`](super::WaitForReply).
 
 mod blocker;
@@ -32,7 +32,7 @@ use crate::engine::protocol::{Bug, Slot};
 
 /// Whether a command that is submitted from now on will be decided.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Progress {
+pub enum ProgressVerdict {
     /// The command will be decided, however the races end.
     CanDecide,
     /// Leaders have taken turns to start this many elections, and this slot is still undecided.
@@ -43,7 +43,7 @@ pub enum Progress {
     Stuck(NewCommandBlocker),
 }
 
-impl Progress {
+impl ProgressVerdict {
     /// Returns the verdict on `state`. Without a `clock`, a leader never suspects a rival that
     /// replies to its pings.
     pub fn of(state: &State, clock: Option<&Clock>) -> Self {
@@ -84,7 +84,7 @@ impl Progress {
     }
 }
 
-/// What the user can do to remove every [structural blocker](Progress::structural_blocker): restart
+/// What the user can do to remove every [structural blocker](ProgressVerdict::structural_blocker): restart
 /// machines, heal the network, turn bugs off or start an election.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Repair {

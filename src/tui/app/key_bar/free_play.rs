@@ -5,7 +5,7 @@
 //! └──────────── playback ───────────┘ └ repairs ┘ └ other ─┘
 //! ```
 
-use crate::engine::sim::{Progress, pick_rival};
+use crate::engine::sim::{ProgressVerdict, pick_rival};
 use crate::tui::app::input::targeted_commands::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
 use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move};
 use crate::tui::app::session::free_play::FreePlay;
@@ -17,7 +17,7 @@ pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
     if play.is_finished_experiment() && !play.is_playing() {
         // This run was opened from another screen, and has no steps left. A phone's main button is
         // the first key: make that "leave" or, if the cluster is stuck, a repair such as "restart".
-        let is_stuck = Progress::of(play.run().state(), play.run().clock()).is_stuck();
+        let is_stuck = ProgressVerdict::of(play.run().state(), play.run().clock()).is_stuck();
         let place = if is_stuck { hints.len() } else { 0 };
         hints.insert(place, KeyHint::labeled(Move::ClickerNext, "leave"));
     }

@@ -15,7 +15,7 @@ use crate::tui::app::input::{DescribedGoal, InputDevice, InputError, Menu};
 use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::workspace::Workspace;
-use crate::tui::scene::{RunHistory, SceneInput};
+use crate::tui::scene::{RunView, SceneInput};
 
 /// Returns the overlay of `menu`. `shows_outcome` is for the options menu: whether the screen says
 /// what the next step will lead to.
@@ -97,11 +97,11 @@ pub(crate) fn search_overlay(
     goal: DescribedGoal,
     session: &Session,
 ) -> Result<Overlay, InputError> {
-    let run_history = RunHistory::new(&session.scene_input());
-    if run_history.spoiler.is_some() {
+    let run_view = RunView::new(&session.scene_input());
+    if run_view.spoiler.is_some() {
         return Err(InputError::SearchWouldSpoil);
     }
-    let search = ReachabilitySearch::new(goal, run_history.run.with_steps())?;
+    let search = ReachabilitySearch::new(goal, run_view.run.with_steps())?;
     Ok(Overlay::Search(Box::new(search)))
 }
 

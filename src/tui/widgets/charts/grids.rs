@@ -33,7 +33,7 @@ use crate::engine::narration::{
 };
 use crate::engine::protocol::{AcceptorId, AcceptorSet, Ballot, CommandId};
 use crate::engine::wording::{comma_separated, truncate};
-use crate::tui::scene::RunHistory;
+use crate::tui::scene::RunView;
 use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{display_width, draw_lines, heading_line, pad_to_width};
 use crate::tui::widgets::theme;
@@ -60,11 +60,11 @@ const RECONFIGURATION_MARK: char = '▸';
 const VOTE_HEADER_ROWS: u16 = 2;
 
 /// Returns the log grid, with the newest slots that fit in `size`.
-pub(crate) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
-    let cell_width = log_cell_width(history);
+pub(crate) fn log_grid(run_view: &RunView<'_>, size: Size) -> Text<'static> {
+    let cell_width = log_cell_width(run_view);
     let slot_count = size.width.saturating_sub(LOG_LABEL_WIDTH) / cell_width;
-    let grid = LogGrid::following_log_end(history.run.state(), slot_count.max(1).into());
-    let reconfiguration_slots = history.world().new_configuration_start_slots();
+    let grid = LogGrid::following_log_end(run_view.run.state(), slot_count.max(1).into());
+    let reconfiguration_slots = run_view.world().new_configuration_start_slots();
     let slots = grid.slots.iter().map(|slot| {
         if reconfiguration_slots.contains(slot) {
             Span::styled(format!("{RECONFIGURATION_MARK}{slot}"), BOLD)
@@ -72,29 +72,30 @@ pub(crate) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
             Span::raw(slot.to_string())
         }
     });
-    let chosen = grid.chosen.iter().map(|commands| chosen_cell_span(history, commands, cell_width));
-    let replicas = history.world().cluster().replicas().zip(&grid.rows).map(|(replica, row)| {
+    let chosen =
+        grid.chosen.iter().map(|commands| chosen_cell_span(run_view, commands, cell_width));
+    let replicas = run_view.world().cluster().replicas().zip(&grid.rows).map(|(replica, row)| {
         let label = Span::styled(replica.to_string(), BOLD);
-        let cells = row.iter().map(|cell| log_cell_span(history, *cell, cell_width));
+        let cells = row.iter().map(|cell| log_cell_span(run_view, *cell, cell_width));
         log_row(label, cells, cell_width)
     });
     let mut text = Text::from(log_row(Span::styled("Log", BOLD), slots, cell_width));
     // The replicas matter more than the `chosen` row.
     let has_spare_row = usize::from(size.height) >= grid.rows.len() + 2;
-    if has_spare_row && history.view.shows_concept(HideableConcept::Chosen) {
+    if has_spare_row && run_view.view.shows_concept(HideableConcept::Chosen) {
         text.push_line(log_row(Span::styled("chosen", DIM), chosen, cell_width));
     }
     text.extend(replicas);
-    let legend = reconfiguration_legend(history, &grid);
-    text.extend(legend.or_else(|| first_unperformed_cell_legend(history, &grid)));
+    let legend = reconfiguration_legend(run_view, &grid);
+    text.extend(legend.or_else(|| first_unperformed_cell_legend(run_view, &grid)));
     text
 }
 
 /// Draws the replicas' logs at the left of `area`. The first row of `area` holds a divider, `───`,
 /// and the slot numbers are written over it.
-pub(crate) fn draw_log_below_divider(history: &RunHistory<'_>, area: Rect, buf: &mut Buffer) {
-    let size = Size::new(LOG_WIDTH_BELOW_DIVIDER, min_log_grid_height(history));
-    let mut grid = log_grid(history, size);
+pub(crate) fn draw_log_below_divider(run_view: &RunView<'_>, area: Rect, buf: &mut Buffer) {
+    let size = Size::new(LOG_WIDTH_BELOW_DIVIDER, min_log_grid_height(run_view));
+    let mut grid = log_grid(run_view, size);
     for span in grid.lines[0].iter_mut() {
         if span.content.trim().is_empty() {
             let rule = "─".repeat(span.width().min(3));
@@ -109,30 +110,30 @@ pub(crate) fn draw_log_below_divider(history: &RunHistory<'_>, area: Rect, buf: 
 }
 
 /// Returns the height of the log grid with only its slots and its replicas.
-pub(crate) fn min_log_grid_height(history: &RunHistory<'_>) -> u16 {
-    u16::from(history.world().cluster().replicas) + 1
+pub(crate) fn min_log_grid_height(run_view: &RunView<'_>) -> u16 {
+    u16::from(run_view.world().cluster().replicas) + 1
 }
 
 /// Returns the height of the log grid, including its `chosen` line and its legend.
-pub(crate) fn log_grid_height(history: &RunHistory<'_>) -> u16 {
-    min_log_grid_height(history) + 2
+pub(crate) fn log_grid_height(run_view: &RunView<'_>) -> u16 {
+    min_log_grid_height(run_view) + 2
 }
 
-fn log_cell_width(history: &RunHistory<'_>) -> u16 {
-    let commands = history.world().context().command_ids();
+fn log_cell_width(run_view: &RunView<'_>) -> u16 {
+    let commands = run_view.world().context().command_ids();
     let widths = commands.map(|command| display_width(command.name().as_str()));
     let widest = widths.max().unwrap_or(0);
     (widest + 3).clamp(MIN_LOG_CELL_WIDTH, MAX_LOG_CELL_WIDTH)
 }
 
 pub(super) fn chosen_cell_span(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     commands: &[CommandId],
     cell_width: u16,
 ) -> Span<'static> {
     match *commands {
-        [] => log_cell_span(history, LogCell::Empty, cell_width),
-        [command] => log_cell_span(history, LogCell::Performed(command), cell_width),
+        [] => log_cell_span(run_view, LogCell::Empty, cell_width),
+        [command] => log_cell_span(run_view, LogCell::Performed(command), cell_width),
         _ => Span::styled("!!", VIOLATION),
     }
 }
@@ -140,12 +141,12 @@ pub(super) fn chosen_cell_span(
 /// Returns the text of `cell`. If it doesn't fit in `cell_width` columns, including a gap, the name
 /// is shortened. Without its `?`, `()` or dashes, a command would read as performed.
 pub(super) fn log_cell_span(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     cell: LogCell,
     cell_width: u16,
 ) -> Span<'static> {
     let name = |command, mark_width: u16| {
-        truncate(&history.view.command_name(command), cell_width.saturating_sub(mark_width + 1))
+        truncate(&run_view.view.command_name(command), cell_width.saturating_sub(mark_width + 1))
     };
     match cell {
         LogCell::Empty => Span::styled("·", DIM),
@@ -161,24 +162,21 @@ pub(super) fn log_cell_span(
 }
 
 /// Returns a legend such as `B? = proposed` for the first cell of `grid` that needs one.
-fn first_unperformed_cell_legend(
-    history: &RunHistory<'_>,
-    grid: &LogGrid,
-) -> Option<Line<'static>> {
+fn first_unperformed_cell_legend(run_view: &RunView<'_>, grid: &LogGrid) -> Option<Line<'static>> {
     grid.rows.iter().flatten().find_map(|cell| {
         let meaning = cell.legend_text()?;
-        let text = log_cell_span(history, *cell, u16::MAX);
+        let text = log_cell_span(run_view, *cell, u16::MAX);
         Some(Line::styled(format!("{text} = {meaning}"), DIM))
     })
 }
 
 /// Names the acceptors of the first configuration that starts within or after `grid`.
-fn reconfiguration_legend(history: &RunHistory<'_>, grid: &LogGrid) -> Option<Line<'static>> {
+fn reconfiguration_legend(run_view: &RunView<'_>, grid: &LogGrid) -> Option<Line<'static>> {
     let first_visible = *grid.slots.first()?;
-    let mut installed = history.world().installed_configurations().into_iter();
+    let mut installed = run_view.world().installed_configurations().into_iter();
     let configuration = installed.find(|next| next.first_slot() >= first_visible)?;
     let mut legend = format!("{RECONFIGURATION_MARK}{} onward:", configuration.first_slot());
-    for acceptor in history.world().context().acceptors_of(configuration).iter() {
+    for acceptor in run_view.world().context().acceptors_of(configuration).iter() {
         legend += &format!(" {acceptor}");
     }
     Some(Line::styled(legend, BOLD))

@@ -24,7 +24,7 @@ use crate::engine::narration::{HideableConcept, LogCell, LogGrid};
 use crate::engine::protocol::{AcceptorId, Configuration, Replica, Slot};
 use crate::engine::wording::{comma_separated, join_with_and};
 use crate::lesson::format::SlotStripSpec;
-use crate::tui::scene::RunHistory;
+use crate::tui::scene::RunView;
 use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{first_fitting_text, pad_to_width, wrap_line};
 use crate::tui::widgets::theme::{self, BOLD, DIM, FAULT, PLAIN};
@@ -36,7 +36,7 @@ const MIN_CELL_WIDTH: u16 = 4;
 
 /// The strips of all replicas, limited to the slots that fit in `width` columns.
 pub(crate) struct SlotStrip<'a> {
-    history: &'a RunHistory<'a>,
+    run_view: &'a RunView<'a>,
     spec: SlotStripSpec,
     grid: LogGrid,
     width: u16,
@@ -46,21 +46,21 @@ pub(crate) struct SlotStrip<'a> {
 impl<'a> SlotStrip<'a> {
     /// Lays out the strip. The cells narrow as the log grows, and then the oldest slots scroll
     /// away.
-    pub(crate) fn new(history: &'a RunHistory<'a>, spec: SlotStripSpec, width: u16) -> Self {
-        let first_slot = history.world().context().options.first_slot;
-        let last = last_slot_to_show(history, spec).max(first_slot);
+    pub(crate) fn new(run_view: &'a RunView<'a>, spec: SlotStripSpec, width: u16) -> Self {
+        let first_slot = run_view.world().context().options.first_slot;
+        let last = last_slot_to_show(run_view, spec).max(first_slot);
         let room = width.saturating_sub(LOG_LABEL_WIDTH).max(MAX_CELL_WIDTH);
         let wanted_slot_count = u16::try_from(last.0 - first_slot.0 + 1).unwrap_or(u16::MAX);
         let slot_count = wanted_slot_count.clamp(room / MAX_CELL_WIDTH, room / MIN_CELL_WIDTH);
         let first_shown_slot = Slot((last.0 + 1).saturating_sub(slot_count.into()));
         // A wide window would scroll all performed slots away. Keep the last of them in view.
-        let slot_out = history.world().most_advanced_replica().slot_out;
+        let slot_out = run_view.world().most_advanced_replica().slot_out;
         let first_shown_slot =
             first_shown_slot.min(Slot(slot_out.0.saturating_sub(1))).max(first_slot);
         Self {
-            history,
+            run_view,
             spec,
-            grid: LogGrid::new(history.run.state(), first_shown_slot, slot_count.into()),
+            grid: LogGrid::new(run_view.run.state(), first_shown_slot, slot_count.into()),
             width,
             cell_width: (room / slot_count).min(MAX_CELL_WIDTH),
         }
@@ -70,7 +70,7 @@ impl<'a> SlotStrip<'a> {
     pub(crate) fn lines(&self) -> Vec<Line<'static>> {
         let numbers = self.grid.slots.iter().map(|slot| Span::raw(slot.to_string()));
         let mut rows = vec![self.row("slot", numbers), self.chosen_row()];
-        for (node, cells) in self.history.world().replicas().iter().zip(&self.grid.rows) {
+        for (node, cells) in self.run_view.world().replicas().iter().zip(&self.grid.rows) {
             let replica = &node.state;
             let spec = self.spec_for(replica);
             if node.up {
@@ -91,7 +91,7 @@ impl<'a> SlotStrip<'a> {
 
     /// Returns what to show of `replica`.
     fn spec_for(&self, replica: &Replica) -> SlotStripSpec {
-        let running = self.history.world().replicas().iter().filter(|node| node.up);
+        let running = self.run_view.world().replicas().iter().filter(|node| node.up);
         let furthest_behind = running.min_by_key(|node| node.state.slot_out);
         if furthest_behind.is_some_and(|node| node.state.id == replica.id) {
             self.spec
@@ -101,11 +101,11 @@ impl<'a> SlotStrip<'a> {
     }
 
     fn legend(&self) -> Vec<Line<'static>> {
-        let rows = self.history.world().replicas().iter().zip(&self.grid.rows);
+        let rows = self.run_view.world().replicas().iter().zip(&self.grid.rows);
         let cells = rows.filter(|(node, _)| node.up).flat_map(|(_, cells)| cells);
         let entries = cells
             .filter_map(|&cell| {
-                Some((log_cell_span(self.history, cell, self.cell_width), cell.legend_text()?))
+                Some((log_cell_span(self.run_view, cell, self.cell_width), cell.legend_text()?))
             })
             .unique_by(|&(_, meaning)| meaning)
             .map(|(symbol, meaning)| format!("{symbol} = {meaning}").replace(' ', "\u{a0}"))
@@ -127,25 +127,25 @@ impl<'a> SlotStrip<'a> {
     /// Returns the chosen commands. While a question hides them, the row is blank, so that nothing
     /// moves when the answer is shown.
     fn chosen_row(&self) -> Line<'static> {
-        if !self.history.view.shows_concept(HideableConcept::Chosen) {
+        if !self.run_view.view.shows_concept(HideableConcept::Chosen) {
             return Line::default();
         }
         let cells = self.grid.chosen.iter();
         self.row(
             "chosen",
-            cells.map(|commands| chosen_cell_span(self.history, commands, self.cell_width)),
+            cells.map(|commands| chosen_cell_span(self.run_view, commands, self.cell_width)),
         )
     }
 
     /// Returns the bracket over the window of `replica`. An end that is out of view has no corner.
     fn window_row(&self, replica: &Replica) -> Line<'static> {
-        let (window, slots) = (window_of(self.history, replica), &self.grid.slots);
+        let (window, slots) = (window_of(self.run_view, replica), &self.grid.slots);
         let slots_before = slots.iter().filter(|slot| **slot < window.start).count() as u16;
         let slots_within = slots.iter().filter(|slot| window.contains(slot)).count() as u16;
         let Some(width) = (slots_within * self.cell_width).checked_sub(1) else {
             return Line::default();
         };
-        let size = self.history.world().context().options.window;
+        let size = self.run_view.world().context().options.window;
         let wordings = [
             format!(" {}'s WINDOW = {size} ", replica.id),
             format!("WINDOW = {size}"),
@@ -165,7 +165,7 @@ impl<'a> SlotStrip<'a> {
         let mut line = Line::from(Span::styled(replica.id.to_string(), BOLD));
         pad_to_width(&mut line, LOG_LABEL_WIDTH - 1);
         for (&slot, &cell) in self.grid.slots.iter().zip(cells) {
-            let span = log_cell_span(self.history, cell, self.cell_width);
+            let span = log_cell_span(self.run_view, cell, self.cell_width);
             let (text, style) = match (cell, is_gap(replica, slot)) {
                 (LogCell::Empty, true) => ("gap".to_owned(), FAULT.patch(BOLD)),
                 (_, true) => {
@@ -202,7 +202,7 @@ impl<'a> SlotStrip<'a> {
         let slots = self.grid.slots.iter().filter(|slot| **slot <= last);
         let mut line = self.row("", slots.map(name));
         if !replica.requests.is_empty() {
-            let view = self.history.view.with_colored_command_names();
+            let view = self.run_view.view.with_colored_command_names();
             let names =
                 comma_separated(replica.requests.iter().map(|&command| view.command_name(command)));
             let wordings = [format!("requests: [{names}]"), format!("{names} queued")];
@@ -214,7 +214,7 @@ impl<'a> SlotStrip<'a> {
 
     /// Returns the acceptors that `replica` expects to decide each slot.
     fn acceptor_row(&self, replica: &Replica) -> Line<'static> {
-        let context = self.history.world().context();
+        let context = self.run_view.world().context();
         let mut line = self.row("", std::iter::empty());
         for (count, configuration) in
             self.configurations(replica).map(|(_, configuration)| configuration).dedup_with_count()
@@ -235,7 +235,8 @@ impl<'a> SlotStrip<'a> {
     /// Returns the configuration of each slot up to the end of the window, because `replica` can't
     /// know the acceptors of later slots.
     fn configurations(&self, replica: &Replica) -> impl Iterator<Item = (Slot, Configuration)> {
-        let (context, end) = (self.history.world().context(), window_of(self.history, replica).end);
+        let (context, end) =
+            (self.run_view.world().context(), window_of(self.run_view, replica).end);
         let known_slots = self.grid.slots.iter().filter(move |slot| **slot < end);
         known_slots.filter_map(move |&slot| Some((slot, replica.configuration_of(context, slot)?)))
     }
@@ -245,7 +246,7 @@ impl<'a> SlotStrip<'a> {
 impl SlotStrip<'_> {
     pub(crate) fn sentences(&self) -> Vec<String> {
         let mut sentences = Vec::new();
-        if self.history.view.shows_concept(HideableConcept::Chosen) {
+        if self.run_view.view.shows_concept(HideableConcept::Chosen) {
             let chosen = self
                 .grid
                 .slots
@@ -256,7 +257,7 @@ impl SlotStrip<'_> {
                 format!("Chosen for slot {slot}: {}.", join_with_and(commands))
             }));
         }
-        for (node, cells) in self.history.world().replicas().iter().zip(&self.grid.rows) {
+        for (node, cells) in self.run_view.world().replicas().iter().zip(&self.grid.rows) {
             let replica = &node.state;
             if !node.up {
                 sentences.push(format!("{} has crashed.", replica.id));
@@ -271,10 +272,11 @@ impl SlotStrip<'_> {
 
     fn describe_details(&self, replica: &Replica) -> Vec<String> {
         let Replica { id, slot_in, slot_out, requests, .. } = replica;
-        let (spec, context) = (self.spec_for(replica), self.history.world().context());
+        let (spec, context) = (self.spec_for(replica), self.run_view.world().context());
         let mut sentences = Vec::new();
         if spec.window {
-            let (size, last) = (context.options.window, window_of(self.history, replica).end.0 - 1);
+            let (size, last) =
+                (context.options.window, window_of(self.run_view, replica).end.0 - 1);
             sentences.push(format!(
                 "WINDOW is {size}. {id}'s window is from slot {slot_out} to slot {last}."
             ));
@@ -326,23 +328,23 @@ fn is_gap(replica: &Replica, slot: Slot) -> bool {
     Some(&slot) < last_decided && !replica.decisions.contains_key(&slot)
 }
 
-fn window_of(history: &RunHistory<'_>, replica: &Replica) -> Range<Slot> {
-    replica.slot_out..replica.slot_out.plus(history.world().context().options.window)
+fn window_of(run_view: &RunView<'_>, replica: &Replica) -> Range<Slot> {
+    replica.slot_out..replica.slot_out.plus(run_view.world().context().options.window)
 }
 
 /// Returns the highest slot for which the strip has something to show.
-fn last_slot_to_show(history: &RunHistory<'_>, spec: SlotStripSpec) -> Slot {
+fn last_slot_to_show(run_view: &RunView<'_>, spec: SlotStripSpec) -> Slot {
     let marked_slots = |replica: &Replica| {
-        let window_end = Slot(window_of(history, replica).end.0 - 1);
+        let window_end = Slot(window_of(run_view, replica).end.0 - 1);
         let has_window = spec.window || spec.acceptors;
         chain([replica.slot_in, replica.slot_out], has_window.then_some(window_end))
     };
-    history
+    run_view
         .world()
         .replicas()
         .iter()
         .flat_map(|node| marked_slots(&node.state))
-        .chain(history.run.history().last_used_slot())
+        .chain(run_view.run.history().last_used_slot())
         .max()
         .unwrap_or_default()
 }

@@ -6,7 +6,7 @@ use ratatui::text::{Line, Span};
 use crate::engine::narration::pseudocode::{ExecutedLine, LineStatus, executed_lines};
 use crate::engine::wording::truncate;
 use crate::lesson::pseudocode_with_lesson_links;
-use crate::tui::scene::RunHistory;
+use crate::tui::scene::RunView;
 use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{
     display_width, heading_line, pad_to_width, wrap_with_hanging_indent,
@@ -19,10 +19,10 @@ const MAX_VALUES_PER_LINE: usize = 8;
 /// The rest of a line that wraps is indented by this many columns more than its start.
 const CONTINUATION_INDENT: usize = 4;
 
-pub(super) fn executed_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
-    let step = history.run.with_steps().last_step();
+pub(super) fn executed_code_lines(run_view: &RunView<'_>, width: u16) -> Vec<Line<'static>> {
+    let step = run_view.run.with_steps().last_step();
     let code = step.map_or_else(Vec::new, |step| {
-        executed_lines(&history.view.with_colored_command_names(), step)
+        executed_lines(&run_view.view.with_colored_command_names(), step)
     });
     if code.is_empty() {
         return vec![Line::styled("This step ran no protocol code.", DIM)];
@@ -33,11 +33,11 @@ pub(super) fn executed_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<L
 
 /// Returns the lines that just ran, followed by the pseudocode of every role.
 pub(super) fn executed_then_full_code_lines(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     width: u16,
 ) -> Vec<Line<'static>> {
-    let mut lines = executed_code_lines(history, width);
-    for line in pseudocode_with_lesson_links(&history.world().context().options) {
+    let mut lines = executed_code_lines(run_view, width);
+    for line in pseudocode_with_lesson_links(&run_view.world().context().options) {
         // Every line but a heading links to a lesson's page.
         let is_heading = line.page.is_none();
         if is_heading {

@@ -11,7 +11,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use crate::engine::sim::{Clock, Measurement, Measurements, MessageCost, PlotQuantity};
-use crate::tui::scene::RunHistory;
+use crate::tui::scene::RunView;
 use crate::tui::widgets::charts::throughput_plot::ThroughputPlot;
 use crate::tui::widgets::text::{first_fitting_text, format_seconds, pad_to_width};
 use crate::tui::widgets::theme;
@@ -30,9 +30,9 @@ const MIN_STACKED_PLOT_ROWS: u16 = 6;
 const MAX_STACKED_PLOT_ROWS: u16 = 10;
 
 /// Returns the costs of the newest commands and elections, for a panel of `height` rows.
-pub(crate) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Line<'static>> {
+pub(crate) fn cost_table_lines(run_view: &RunView<'_>, height: u16) -> Vec<Line<'static>> {
     let max_entries = usize::from(height / 5).max(MIN_LISTED_COSTS);
-    let costs = history.run.with_steps().costs();
+    let costs = run_view.run.with_steps().costs();
     let row = |name: String, style: Style, cost: &MessageCost| {
         let delays = match (cost.message_delays_to_complete, cost.election_delays) {
             (None, _) => "-".to_owned(),
@@ -50,7 +50,7 @@ pub(crate) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Lin
     let mut lines = vec![header("Command")];
     let commands = costs.commands.iter().rev().take(max_entries);
     lines.extend(commands.map(|(command, cost)| {
-        row(history.view.command_name(*command), theme::command_colors(*command).as_text(), cost)
+        row(run_view.view.command_name(*command), theme::command_colors(*command).as_text(), cost)
     }));
     lines.push(header("Election"));
     let elections = costs.elections.iter().rev().take(max_entries);
@@ -59,7 +59,7 @@ pub(crate) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Lin
             row(ballot.to_string(), theme::leader_style(ballot.leader), cost)
         }),
     );
-    if history.world().context().options.garbage_collection {
+    if run_view.world().context().options.garbage_collection {
         lines.push(Line::styled("Not counted: progress and collect.", DIM));
     }
     lines
@@ -94,8 +94,8 @@ impl Widget for TimedRunMetrics<'_> {
 
 impl<'a> TimedRunMetrics<'a> {
     /// Returns `None` unless the run is in timed mode.
-    pub(crate) fn new(history: &RunHistory<'a>) -> Option<Self> {
-        Some(Self { clock: history.run.clock()?, now: history.now? })
+    pub(crate) fn new(run_view: &RunView<'a>) -> Option<Self> {
+        Some(Self { clock: run_view.run.clock()?, now: run_view.now? })
     }
 
     /// Draws the plot and one line of measurements in the space next to the leaders.

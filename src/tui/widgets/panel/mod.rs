@@ -40,7 +40,7 @@ use crate::engine::wording::truncate;
 use crate::lesson::LessonFrame;
 use crate::lesson::format::PagePanel;
 use crate::tui::app::{ClickTarget, InputDevice, PanelSize, PanelState, PanelTab};
-use crate::tui::scene::{RunHistory, Scene};
+use crate::tui::scene::{RunView, Scene};
 
 /// Minimum width for showing the log grid and the vote grid side by side.
 const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
@@ -53,7 +53,7 @@ const LISTED_SLOTS: u32 = 8;
 
 /// Draws the tab bar and the selected tab. Returns the scroll position, clamped to the contents.
 pub(super) fn draw(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     panel: PanelState,
     device: InputDevice,
     area: Rect,
@@ -63,10 +63,10 @@ pub(super) fn draw(
     let mut scroll = panel.scroll();
     let [tabs, body] = Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
     draw_tab_bar(panel, tabs, buf, clicks);
-    match TimedRunMetrics::new(history).filter(|_| panel.tab() == PanelTab::Costs) {
+    match TimedRunMetrics::new(run_view).filter(|_| panel.tab() == PanelTab::Costs) {
         Some(metrics) => metrics.render(body, buf),
         None => draw_with_overflow_count(
-            &tab_lines(history, panel, &mut scroll, device, body.as_size()),
+            &tab_lines(run_view, panel, &mut scroll, device, body.as_size()),
             body,
             buf,
         ),
@@ -76,7 +76,7 @@ pub(super) fn draw(
 
 /// Returns the lines of the selected tab from `scroll` on. Clamps `scroll` to the tab's length.
 pub(super) fn tab_lines(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     panel: PanelState,
     scroll: &mut isize,
     device: InputDevice,
@@ -85,14 +85,14 @@ pub(super) fn tab_lines(
     let Size { width, height } = size;
     let mut lines = match panel.tab() {
         PanelTab::Events => {
-            let steps = clamp_scroll_and_select_steps(history, height, scroll);
-            return step_summary_lines(history, steps, width);
+            let steps = clamp_scroll_and_select_steps(run_view, height, scroll);
+            return step_summary_lines(run_view, steps, width);
         }
         PanelTab::Sequence => {
-            let steps = clamp_scroll_and_select_steps(history, height.saturating_sub(1), scroll);
-            return sequence_diagram_lines(history, steps, width);
+            let steps = clamp_scroll_and_select_steps(run_view, height.saturating_sub(1), scroll);
+            return sequence_diagram_lines(run_view, steps, width);
         }
-        PanelTab::Costs => match TimedRunMetrics::new(history) {
+        PanelTab::Costs => match TimedRunMetrics::new(run_view) {
             Some(metrics) => metrics.lines(),
             None => {
                 let hint = match device {
@@ -100,19 +100,19 @@ pub(super) fn tab_lines(
                     InputDevice::Touch => "Timed mode adds a plot.",
                 };
                 let hint = Line::styled(hint, DIM);
-                [cost_table_lines(history, height), vec![hint]].concat()
+                [cost_table_lines(run_view, height), vec![hint]].concat()
             }
         },
         PanelTab::Code if panel.size() == PanelSize::Maximized => {
-            executed_then_full_code_lines(history, width)
+            executed_then_full_code_lines(run_view, width)
         }
-        PanelTab::Code => executed_code_lines(history, width),
+        PanelTab::Code => executed_code_lines(run_view, width),
         PanelTab::State => [
-            process_state_lines(history, panel.inspected(), device, width),
-            invariant_lines(history, width),
+            process_state_lines(run_view, panel.inspected(), device, width),
+            invariant_lines(run_view, width),
         ]
         .concat(),
-        PanelTab::Log => log_tab_lines(history, width),
+        PanelTab::Log => log_tab_lines(run_view, width),
     };
     *scroll = (*scroll).clamp(0, lines.len().saturating_sub(height.into()) as isize);
     lines.split_off(*scroll as usize)
@@ -121,13 +121,13 @@ pub(super) fn tab_lines(
 /// Draws the panels that a page shows in place of the cluster. The sequence diagram takes the rows
 /// that the costs leave.
 pub(super) fn draw_sequence_and_costs(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     frame: &LessonFrame,
     area: Rect,
     buf: &mut Buffer,
 ) {
     let area = area.inner(Margin::new(1, 0));
-    let costs = Text::from(cost_table_lines(history, area.height));
+    let costs = Text::from(cost_table_lines(run_view, area.height));
     let panels = frame.panels.iter().filter(|panel| panel.replaces_cluster());
     let heights = panels.clone().map(|&panel| {
         if panel == PagePanel::Costs {
@@ -142,7 +142,7 @@ pub(super) fn draw_sequence_and_costs(
             let width = Constraint::Length(costs.width() as u16);
             (&costs).render(area.centered_horizontally(width), buf);
         } else {
-            on_page::draw(history, frame.first_step_of_page, area, buf);
+            on_page::draw(run_view, frame.first_step_of_page, area, buf);
         }
     }
 }
@@ -150,7 +150,7 @@ pub(super) fn draw_sequence_and_costs(
 /// Returns the height that [`draw_log_and_vote_grids`] occupies at the top of the side column
 /// `area`.
 pub(super) fn grids_height(scene: &Scene<'_>, area: Rect) -> u16 {
-    let log_rows = grids::log_grid_height(&scene.history);
+    let log_rows = grids::log_grid_height(&scene.run_view);
     // The safety proof is about all ballots from m to n, and not only the highest ones.
     let proof_grid = scene.votes.as_ref().filter(|grid| grid.proof.is_some());
     let vote_rows = proof_grid.map_or(0, |grid| grid.min_size().height).max(VOTE_GRID_ROWS);
@@ -162,15 +162,18 @@ pub(super) fn grids_height(scene: &Scene<'_>, area: Rect) -> u16 {
 }
 
 pub(super) fn draw_log_and_vote_grids(scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
-    let history = &scene.history;
+    let run_view = &scene.run_view;
     let area = Rect { height: area.height.saturating_sub(1), ..area };
     let [log, votes] = if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
         Layout::horizontal([Constraint::Fill(1); 2]).spacing(2).areas(area)
     } else {
-        Layout::vertical([Constraint::Length(grids::log_grid_height(history)), Constraint::Fill(1)])
-            .areas(area)
+        Layout::vertical([
+            Constraint::Length(grids::log_grid_height(run_view)),
+            Constraint::Fill(1),
+        ])
+        .areas(area)
     };
-    log_grid(history, log.as_size()).render(log, buf);
+    log_grid(run_view, log.as_size()).render(log, buf);
     match &scene.votes {
         Some(grid) => grid.render(votes, buf),
         None => {
@@ -191,14 +194,14 @@ fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut Cl
 /// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few that are
 /// recorded ahead of the current step. Clamps `scroll` to the run.
 fn clamp_scroll_and_select_steps(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     rows: u16,
     scroll: &mut isize,
 ) -> RangeInclusive<u32> {
     let (rows, step_count) =
-        (i64::from(rows), i64::from(history.run.with_steps().length_including_steps_ahead()));
+        (i64::from(rows), i64::from(run_view.run.with_steps().length_including_steps_ahead()));
     let clamp = |last_listed: i64| last_listed.clamp(rows.min(step_count), step_count);
-    let last_listed_unscrolled = clamp(i64::from(history.run.step_number()) + rows / 4);
+    let last_listed_unscrolled = clamp(i64::from(run_view.run.step_number()) + rows / 4);
     let last_listed = clamp(last_listed_unscrolled + *scroll as i64);
     *scroll = (last_listed - last_listed_unscrolled) as isize;
     (last_listed - rows + 1).max(1) as u32..=last_listed as u32
@@ -217,12 +220,12 @@ fn draw_with_overflow_count(lines: &[Line<'_>], area: Rect, buf: &mut Buffer) {
 }
 
 /// Returns the log grid, then the vote grids of the newest slots.
-fn log_tab_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
+fn log_tab_lines(run_view: &RunView<'_>, width: u16) -> Vec<Line<'static>> {
     let size = Size::new(width, u16::MAX);
-    let mut lines = log_grid(history, size).lines;
-    let last = history.run.history().last_used_slot().map_or(0, |Slot(number)| number);
+    let mut lines = log_grid(run_view, size).lines;
+    let last = run_view.run.history().last_used_slot().map_or(0, |Slot(number)| number);
     for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
-        if let Some(votes) = &history.vote_grid(Slot(slot))
+        if let Some(votes) = &run_view.vote_grid(Slot(slot))
             && !votes.rows.is_empty()
         {
             lines.extend(votes.lines(size));
@@ -232,23 +235,23 @@ fn log_tab_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
 }
 
 fn step_summary_lines(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     numbers: RangeInclusive<u32>,
     width: u16,
 ) -> Vec<Line<'static>> {
     if numbers.is_empty() {
         return vec![Line::styled("No steps yet.", DIM)];
     }
-    let view = &history.view.with_colored_command_names();
-    let current = history.run.step_number();
+    let view = &run_view.view.with_colored_command_names();
+    let current = run_view.run.step_number();
     let steps =
-        numbers.filter_map(|number| Some((number, history.run.with_steps().step_at(number)?)));
+        numbers.filter_map(|number| Some((number, run_view.run.with_steps().step_at(number)?)));
     let lines = steps.map(|(number, step)| {
         let mut line =
-            Line::from_iter([step_number_span(history.run.with_steps(), number), Span::raw(" ")]);
+            Line::from_iter([step_number_span(run_view.run.with_steps(), number), Span::raw(" ")]);
         let mut messages = step.sent_messages().chain(step.action.envelope());
         if let Some(rejection) =
-            messages.find_map(|envelope| history.rejection(envelope, Some(step)))
+            messages.find_map(|envelope| run_view.rejection(envelope, Some(step)))
         {
             line.push_span(Span::styled("✗ ", rejection_style(rejection)));
         }

@@ -5,7 +5,7 @@ use ratatui::text::{Line, Span};
 use crate::engine::protocol::{LeaderId, ProcessId};
 use crate::engine::sim::{Detail, Invariant, recent_process_fields};
 use crate::tui::app::InputDevice;
-use crate::tui::scene::{RunHistory, Spoiler};
+use crate::tui::scene::{RunView, Spoiler};
 use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{heading_line, wrap_with_hanging_indent};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
@@ -15,13 +15,13 @@ const MAX_LIST_ENTRIES: usize = 24;
 
 /// Returns the upper part of the State tab: the fields of one process.
 pub(crate) fn process_state_lines(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     inspected: Option<ProcessId>,
     device: InputDevice,
     width: u16,
 ) -> Vec<Line<'static>> {
-    let (world, view) = (history.world(), history.view.with_colored_command_names());
-    let actor = history
+    let (world, view) = (run_view.world(), run_view.view.with_colored_command_names());
+    let actor = run_view
         .run
         .with_steps()
         .last_action()
@@ -49,16 +49,16 @@ pub(crate) fn process_state_lines(
 
 /// Returns the invariants that the run has violated so far. Returns `None` during a question,
 /// because the name of one could be the answer.
-pub(crate) fn violated_invariants(history: &RunHistory<'_>) -> Option<Vec<Invariant>> {
-    if history.spoiler == Some(Spoiler::Answer) {
+pub(crate) fn violated_invariants(run_view: &RunView<'_>) -> Option<Vec<Invariant>> {
+    if run_view.spoiler == Some(Spoiler::Answer) {
         return None;
     }
-    let violated = history.run.state().monitor.ever_violated_invariants();
+    let violated = run_view.run.state().monitor.ever_violated_invariants();
     Some(Invariant::ALL.into_iter().filter(|invariant| violated.contains(invariant)).collect())
 }
 
-pub(super) fn invariant_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
-    let Some(violated) = violated_invariants(history) else {
+pub(super) fn invariant_lines(run_view: &RunView<'_>, width: u16) -> Vec<Line<'static>> {
+    let Some(violated) = violated_invariants(run_view) else {
         return Vec::new();
     };
     let wrap = |text: &str| wrap_with_hanging_indent(text, width, "  ");

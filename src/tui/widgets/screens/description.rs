@@ -173,10 +173,10 @@ fn describe_header(app: &App, scene: Option<&Scene<'_>>) -> String {
     let heading = app.heading();
     let mut parts = vec![heading.title, heading.earlier_work.to_owned(), heading.position];
     if let Some(scene) = scene.filter(|_| app.session().and_then(Session::guide).is_none()) {
-        parts.push(format!("step {}", scene.history.run.step_number()));
-        parts.extend(scene.history.now.map(|now| format!("{:.2} s", now.as_secs_f64())));
+        parts.push(format!("step {}", scene.run_view.run.step_number()));
+        parts.extend(scene.run_view.now.map(|now| format!("{:.2} s", now.as_secs_f64())));
         if scene.safety != SafetyStatus::Holds {
-            parts.push(scene.safety.label(scene.history.view));
+            parts.push(scene.safety.label(scene.run_view.view));
         }
     }
     parts.iter().filter(|part| !part.is_empty()).join(", ")
@@ -194,8 +194,8 @@ fn describe_status(line: StatusLine, scene: Option<&Scene<'_>>) -> String {
 
 /// Returns a line for each violation of the last step. The status line has only the first.
 fn describe_last_step_violations(scene: &Scene<'_>) -> String {
-    let last_step = scene.history.run.with_steps().last_step().into_iter();
-    let violations = last_step.flat_map(|step| scene.history.describe_violations_of(step));
+    let last_step = scene.run_view.run.with_steps().last_step().into_iter();
+    let violations = last_step.flat_map(|step| scene.run_view.describe_violations_of(step));
     violations.map(|violation| format!("Violation: {violation}")).join("\n")
 }
 
@@ -209,7 +209,7 @@ fn describe_body(app: &App, scene: Option<&Scene<'_>>) -> Vec<String> {
     }
     chain!(
         app.text_panel().as_ref().map(plain_text::lesson_text_passages).unwrap_or_default(),
-        rule_change_label(&scene.history).map(|label| format!("Rules: {label}")),
+        rule_change_label(&scene.run_view).map(|label| format!("Rules: {label}")),
         describe_verdicts(scene),
         describe_picture(scene),
         plain_text::panel_passages(app, scene),
@@ -221,8 +221,8 @@ fn describe_body(app: &App, scene: Option<&Scene<'_>>) -> Vec<String> {
 fn describe_verdicts(scene: &Scene<'_>) -> Option<String> {
     // For example, "stuck: 1 of 3 acceptors is up", and just "stuck".
     let [progress, _without_cause] =
-        progress_wordings(scene.history.world(), scene.progress.as_ref()?);
-    let safety = scene.safety.label(scene.history.view);
+        progress_wordings(scene.run_view.world(), scene.progress.as_ref()?);
+    let safety = scene.safety.label(scene.run_view.view);
     Some(format!("Safety: {safety}. Progress: {progress}."))
 }
 
@@ -231,7 +231,7 @@ fn describe_verdicts(scene: &Scene<'_>) -> Option<String> {
 fn narrate_steps_after(last_narrated_step: u32, app: &App) -> Vec<String> {
     let narrates_last_step =
         |scene: &Scene<'_>| scene.narration.iter().any(|line| line.topic.is_last_step());
-    let Some(Scene { history, .. }) = app.scene().filter(narrates_last_step) else {
+    let Some(Scene { run_view, .. }) = app.scene().filter(narrates_last_step) else {
         return Vec::new();
     };
     let frame = app.session().and_then(Session::frame);
@@ -245,26 +245,26 @@ fn narrate_steps_after(last_narrated_step: u32, app: &App) -> Vec<String> {
         _ if frame.is_none() => true,
         Action::SetOption(_) => false,
         action => {
-            action.envelope().is_none_or(|envelope| history.view.shows_message(envelope))
-                && action.actors().into_iter().all(|actor| history.view.shows_process(actor))
+            action.envelope().is_none_or(|envelope| run_view.view.shows_message(envelope))
+                && action.actors().into_iter().all(|actor| run_view.view.shows_process(actor))
         }
     };
     let first = last_narrated_step.max(last_hidden_step) + 1;
-    let newest = history.run.step_number();
+    let newest = run_view.run.step_number();
     let first_narrated = first.max(newest.saturating_sub(MAX_NARRATED_STEPS) + 1);
     let mut lines = Vec::new();
     if first_narrated > first {
         lines.push(format!("Steps {first} to {} are not narrated.", first_narrated - 1));
     }
     for number in first..newest {
-        let Some(step) = history.run.with_steps().step_at(number).filter(|step| is_shown(step))
+        let Some(step) = run_view.run.with_steps().step_at(number).filter(|step| is_shown(step))
         else {
             continue;
         };
         if number >= first_narrated {
-            lines.push(narrate_step(history.view, step));
+            lines.push(narrate_step(run_view.view, step));
         }
-        let violations = history.describe_violations_of(step).into_iter();
+        let violations = run_view.describe_violations_of(step).into_iter();
         lines.extend(violations.map(|text| format!("Violation at step {number}: {text}")));
     }
     lines

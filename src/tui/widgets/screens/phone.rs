@@ -127,9 +127,9 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
         return sections;
     };
     if scene.shows_log_grid {
-        let size = Size::new(width, min_log_grid_height(&scene.history));
+        let size = Size::new(width, min_log_grid_height(&scene.run_view));
         sections.push(PhoneSection::render_fixed_width(size, |area, buf, _| {
-            log_grid(&scene.history, size).render(area, buf);
+            log_grid(&scene.run_view, size).render(area, buf);
         }));
     }
     if let Some(grid) = app.unreachable_votes().or(scene.votes.as_ref()) {
@@ -220,7 +220,7 @@ fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) ->
             let style = if is_next { BOLD } else { PLAIN };
             let mut line =
                 highlight_notation(&format!("{digit}{} → {}: ", envelope.from, envelope.to), style);
-            line.extend(message_line(&scene.history, envelope, None, row.width));
+            line.extend(message_line(&scene.run_view, envelope, None, row.width));
             // Keep the browser from wrapping inside a message. Only a p1b may need several lines.
             if envelope.message.kind() != MessageKind::P1b {
                 for span in &mut line.spans {
@@ -373,7 +373,7 @@ fn panel_section(app: &App, scene: &Scene<'_>, width: u16) -> PhoneSection {
     let (size, mut scroll) = (Size::new(width, rows), 0);
     let mut section = PhoneSection::render_fixed_width(size, |area, buf, clicks| {
         scroll =
-            panel::draw(&scene.history, *app.panel_state(), app.input_device(), area, buf, clicks);
+            panel::draw(&scene.run_view, *app.panel_state(), app.input_device(), area, buf, clicks);
     });
     section.panel_scroll = Some(scroll);
     section

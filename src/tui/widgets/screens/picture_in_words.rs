@@ -25,12 +25,12 @@ const MAX_LISTED_MESSAGES: usize = 20;
 const MAX_ENTRIES_IN_FREE_PLAY: usize = 3;
 
 pub(super) fn describe_picture(scene: &Scene<'_>) -> Vec<String> {
-    let notation = scene.history.view.notation(Detail::Full);
+    let notation = scene.run_view.view.notation(Detail::Full);
     let mut passages = Vec::from_iter(scene.chosen_headline.clone());
     match scene.main_content {
         MainContent::Cluster => passages.extend(describe_boxes(notation, &scene.picture)),
         MainContent::Plot(interval) => {
-            let caption = scene.history.run.clock().map(|clock| interval.caption(clock));
+            let caption = scene.run_view.run.clock().map(|clock| interval.caption(clock));
             passages.extend(caption.map(|parts| format!("Plot: {}", parts.join(", "))));
             passages.extend(describe_boxes(notation, &scene.picture));
         }

@@ -14,7 +14,7 @@ use crate::engine::sim::{Action, Detail, Invariant};
 use crate::engine::wording::join_with_and;
 use crate::lesson::format::{PagePanel, strip_inline_markdown, strip_markdown};
 use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, PanelTab, TextInput, TextPanel};
-use crate::tui::scene::{MainContent, RunHistory, Scene};
+use crate::tui::scene::{MainContent, RunView, Scene};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
 use crate::tui::widgets::charts::slot_strip::SlotStrip;
 use crate::tui::widgets::panel::costs_tab::cost_table_lines;
@@ -70,26 +70,26 @@ pub(super) fn overlay_passages(overlay: &Overlay) -> Vec<String> {
 
 /// Returns the panels of a lesson's page, and then the tabbed panel if the user has opened it.
 pub(super) fn panel_passages(app: &App, scene: &Scene<'_>) -> Vec<String> {
-    let history = &scene.history;
+    let run_view = &scene.run_view;
     let mut passages = Vec::new();
     if let MainContent::SequenceOrCosts(frame) = scene.main_content {
         if frame.panels.contains(&PagePanel::Sequence) {
-            passages.extend(sequence_diagram_as_sentences(history, frame.first_step_of_page));
+            passages.extend(sequence_diagram_as_sentences(run_view, frame.first_step_of_page));
         }
         if frame.panels.contains(&PagePanel::Costs) {
-            passages.push(to_passage(&cost_table_lines(history, PANEL_SIZE.height)));
+            passages.push(to_passage(&cost_table_lines(run_view, PANEL_SIZE.height)));
         }
     }
     if scene.shows_log_grid {
-        let size = Size::new(LOG_GRID_WIDTH, min_log_grid_height(history));
-        passages.push(to_passage(&log_grid(history, size).lines));
+        let size = Size::new(LOG_GRID_WIDTH, min_log_grid_height(run_view));
+        passages.push(to_passage(&log_grid(run_view, size).lines));
     }
     if let Some(spec) = scene.slot_strip {
-        passages.extend(SlotStrip::new(history, spec, PANEL_SIZE.width).sentences());
+        passages.extend(SlotStrip::new(run_view, spec, PANEL_SIZE.width).sentences());
     }
     passages.extend(scene.code.as_ref().map(describe_code));
     if app.panel_state().size() != PanelSize::Automatic {
-        passages.extend(tabbed_panel_passages(app, history));
+        passages.extend(tabbed_panel_passages(app, run_view));
     }
     passages
 }
@@ -113,23 +113,24 @@ fn describe_code(code: &OwnerCode) -> String {
     rows.join("\n")
 }
 
-fn tabbed_panel_passages(app: &App, history: &RunHistory<'_>) -> Vec<String> {
+fn tabbed_panel_passages(app: &App, run_view: &RunView<'_>) -> Vec<String> {
     let panel = *app.panel_state();
-    let lines = || tab_lines(history, panel, &mut 0, app.input_device(), PANEL_SIZE);
+    let lines = || tab_lines(run_view, panel, &mut 0, app.input_device(), PANEL_SIZE);
     let contents = match panel.tab() {
         PanelTab::Sequence => {
-            let first_step = history.run.step_number().saturating_sub(PANEL_SIZE.height.into()) + 1;
-            sequence_diagram_as_sentences(history, first_step)
+            let first_step =
+                run_view.run.step_number().saturating_sub(PANEL_SIZE.height.into()) + 1;
+            sequence_diagram_as_sentences(run_view, first_step)
         }
         PanelTab::Events => lines().chunks(1).map(to_passage).collect(),
         PanelTab::State => {
             let fields = process_state_lines(
-                history,
+                run_view,
                 panel.inspected(),
                 app.input_device(),
                 PANEL_SIZE.width,
             );
-            let invariants = violated_invariants(history).as_deref().map(describe_invariants);
+            let invariants = violated_invariants(run_view).as_deref().map(describe_invariants);
             chain([to_passage(&fields)], invariants).collect()
         }
         PanelTab::Code | PanelTab::Costs | PanelTab::Log => {
@@ -157,8 +158,8 @@ fn to_passage(lines: &[Line<'_>]) -> String {
 
 /// Names the processes of the diagram, and then its deliveries from `first_step` on. A broadcast
 /// takes one sentence, and so do equal replies, because they travel at the same time.
-fn sequence_diagram_as_sentences(history: &RunHistory<'_>, first_step: u32) -> Vec<String> {
-    let RunHistory { run, view, .. } = *history;
+fn sequence_diagram_as_sentences(run_view: &RunView<'_>, first_step: u32) -> Vec<String> {
+    let RunView { run, view, .. } = *run_view;
     let processes =
         run.world().cluster().processes().filter(|process| view.shows_process(*process));
     let names = processes.map(|process| format!("{} {process}", role_name(process)));
@@ -168,7 +169,7 @@ fn sequence_diagram_as_sentences(history: &RunHistory<'_>, first_step: u32) -> V
         (first_step..=run.step_number()).filter_map(|number| run.with_steps().step_at(number));
     let deliveries = steps.filter_map(|step| match &step.action {
         Action::Deliver(envelope) if view.shows_message(envelope) => {
-            let remark = match history.rejection(envelope, Some(step)) {
+            let remark = match run_view.rejection(envelope, Some(step)) {
                 Some(rejection) => describe_rejection(rejection),
                 None if step.ignores_late_reply() => ", not needed".to_owned(),
                 None => String::new(),

@@ -211,14 +211,15 @@ impl RunScreen<'_> {
 
                 let shows_log_grid = self.scene.shows_log_grid
                     && self.scene.text_placement == Some(TextPlacement::ReservedRowsBelow);
-                let log_rows = u16::from(shows_log_grid) * min_log_grid_height(&self.scene.history);
+                let log_rows =
+                    u16::from(shows_log_grid) * min_log_grid_height(&self.scene.run_view);
                 let text_area;
                 [content_area, narration_area, text_area] = split(text_rows.max(log_rows));
                 self.draw_cluster_and_bottom_panel(content_area, buf, state);
                 state.shows_whole_text =
                     text_panel::draw(votes, text, text_area, buf, &mut state.clicks);
                 if shows_log_grid {
-                    draw_log_below_divider(&self.scene.history, text_area, buf);
+                    draw_log_below_divider(&self.scene.run_view, text_area, buf);
                 }
             }
             None => self.draw_cluster_and_bottom_panel(content_area, buf, state),
@@ -343,9 +344,9 @@ impl RunScreen<'_> {
     }
 
     fn draw_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
-        let (history, device) = (&self.scene.history, self.app.input_device());
+        let (run_view, device) = (&self.scene.run_view, self.app.input_device());
         state.panel_scroll =
-            panel::draw(history, self.panel_state, device, area, buf, &mut state.clicks);
+            panel::draw(run_view, self.panel_state, device, area, buf, &mut state.clicks);
     }
 
     /// Draws the grids and the panel.

@@ -30,7 +30,7 @@ use super::lifelines::{
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step};
 use crate::engine::wording::{join_with_and, truncate};
-use crate::tui::scene::RunHistory;
+use crate::tui::scene::RunView;
 use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::draw_lines;
 use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, PLAIN};
@@ -69,7 +69,7 @@ enum ArrowRendering {
 
 /// A sequence diagram of consecutive steps, followed by a list of the messages still in flight.
 pub struct SequenceFigure<'a> {
-    history: &'a RunHistory<'a>,
+    run_view: &'a RunView<'a>,
     step_numbers: RangeInclusive<u32>,
     margin: StepMargin<'a>,
     lifelines: Lifelines<'a>,
@@ -82,23 +82,23 @@ impl<'a> SequenceFigure<'a> {
     /// # Errors
     ///
     /// Fails if the figure would have more than 5,000 rows.
-    pub fn new(history: &'a RunHistory<'a>, first_step: u32) -> Result<Self, DiagramTooLong> {
-        let step_numbers = first_step..=history.run.step_number();
-        let sending_steps = SendingSteps::new(history);
+    pub fn new(run_view: &'a RunView<'a>, first_step: u32) -> Result<Self, DiagramTooLong> {
+        let step_numbers = first_step..=run_view.run.step_number();
+        let sending_steps = SendingSteps::new(run_view);
         if step_numbers.clone().count() + sending_steps.in_flight.len() > MAX_ROWS {
             return Err(DiagramTooLong);
         }
         // The figure has a row for every step, so it also needs the processes that a page hides.
-        let mut processes = history.world().cluster().processes().collect::<Vec<_>>();
+        let mut processes = run_view.world().cluster().processes().collect::<Vec<_>>();
         processes.retain(|process| {
             matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
-                || is_involved_in_steps(history, step_numbers.clone(), *process)
+                || is_involved_in_steps(run_view, step_numbers.clone(), *process)
         });
         Ok(Self {
-            history,
-            margin: StepMargin::new(history.run.with_steps(), step_numbers.clone()),
+            run_view,
+            margin: StepMargin::new(run_view.run.with_steps(), step_numbers.clone()),
             lifelines: Lifelines {
-                history,
+                run_view,
                 spacing: lifeline_spacing_beside_captions(processes.len(), usize::MAX),
                 processes,
             },
@@ -127,7 +127,7 @@ impl<'a> SequenceFigure<'a> {
     fn steps(&self) -> impl Iterator<Item = (u32, &'a Step)> {
         self.step_numbers
             .clone()
-            .filter_map(|number| Some((number, self.history.run.with_steps().step_at(number)?)))
+            .filter_map(|number| Some((number, self.run_view.run.with_steps().step_at(number)?)))
     }
 
     fn arrow(&self, number: u32, step: &Step) -> Option<Arrow> {
@@ -141,7 +141,7 @@ impl<'a> SequenceFigure<'a> {
         Some(Arrow {
             tail: position(envelope.from, *self.sending_steps.by_arrival_step.get(&number)?)?,
             head: position(envelope.to, number)?,
-            color: arrow_style(self.history, envelope, Some(step)).fg.unwrap_or_default(),
+            color: arrow_style(self.run_view, envelope, Some(step)).fg.unwrap_or_default(),
             is_lost: matches!(step.action.class(), ActionClass::Loss(_)),
         })
     }
@@ -177,7 +177,7 @@ impl<'a> SequenceFigure<'a> {
         rendering: ArrowRendering,
     ) -> Line<'static> {
         let mut line =
-            Line::from(step_number_span(self.history.run.with_steps(), number).style(DIM));
+            Line::from(step_number_span(self.run_view.run.with_steps(), number).style(DIM));
         line.push_span(Span::styled(self.margin.time(number), DIM));
         // Add "sent in step 2" unless the arrow shows when it was sent. A graphical arrow slants
         // down from its sending step, if the figure includes that step. An arrow of characters is
@@ -187,7 +187,7 @@ impl<'a> SequenceFigure<'a> {
             ArrowRendering::Characters => number - 1,
         };
         line.extend(row);
-        line.extend(caption_of_steps(self.history, &[step], MAX_CAPTION_WIDTH));
+        line.extend(caption_of_steps(self.run_view, &[step], MAX_CAPTION_WIDTH));
         let sent_at = self.sending_steps.by_arrival_step.get(&number).copied();
         line.extend(sent_at.filter(|sent_at| *sent_at < first_evident_step).map(sent_in_step_span));
         line
@@ -206,7 +206,7 @@ impl<'a> SequenceFigure<'a> {
             lines.extend([Line::default(), Line::styled("Still in flight:", BOLD)]);
         }
         for ((sent_at, from, _), envelopes) in broadcasts {
-            let mut line = message_line(self.history, envelopes[0], None, MAX_CAPTION_WIDTH);
+            let mut line = message_line(self.run_view, envelopes[0], None, MAX_CAPTION_WIDTH);
             let receivers = join_with_and(envelopes.iter().map(|envelope| envelope.to));
             let sender_and_receivers =
                 truncate(&format!(" from {from} to {receivers}"), MAX_CAPTION_WIDTH);
@@ -235,8 +235,8 @@ struct SendingSteps<'a> {
 
 impl<'a> SendingSteps<'a> {
     /// Scans the run up to its current step.
-    fn new(history: &RunHistory<'a>) -> Self {
-        let run = history.run;
+    fn new(run_view: &RunView<'a>) -> Self {
+        let run = run_view.run;
         let initial = run.with_steps().step_at(1).map_or(run.world(), |step| &step.before.world);
         let mut sending_steps = SendingTimes::new(initial, 0);
         let mut by_arrival_step = BTreeMap::new();
@@ -250,7 +250,7 @@ impl<'a> SendingSteps<'a> {
         }
         let in_flight = sending_steps
             .into_copies()
-            .filter(|(_, envelope)| history.view.shows_message(envelope));
+            .filter(|(_, envelope)| run_view.view.shows_message(envelope));
         Self { by_arrival_step, in_flight: in_flight.collect() }
     }
 }

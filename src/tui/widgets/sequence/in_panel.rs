@@ -22,7 +22,7 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Detail, Envelope, Step};
 use crate::engine::timeline::RunTree;
 use crate::engine::wording::{join_with_and, truncate};
-use crate::tui::scene::RunHistory;
+use crate::tui::scene::RunView;
 use crate::tui::widgets::highlight::{highlight_notation, rejection_style};
 use crate::tui::widgets::text::{display_width, first_fitting_text};
 use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN};
@@ -38,14 +38,14 @@ const MIN_CAPTION_WIDTH: usize = "decision(1,A)".len();
 /// It omits idle processes. To fit in `width` columns, it also omits the lifelines of clients and
 /// then of replicas.
 pub(crate) fn sequence_diagram_lines(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     step_numbers: RangeInclusive<u32>,
     width: u16,
 ) -> Vec<Line<'static>> {
-    let margin = StepMargin::new(history.run.with_steps(), step_numbers.clone());
+    let margin = StepMargin::new(run_view.run.with_steps(), step_numbers.clone());
     let width = usize::from(width).saturating_sub(margin.width());
-    let mut processes = shown_processes_and_all_leaders(history);
-    processes.retain(|process| is_involved_in_steps(history, step_numbers.clone(), *process));
+    let mut processes = shown_processes_and_all_leaders(run_view);
+    processes.retain(|process| is_involved_in_steps(run_view, step_numbers.clone(), *process));
     let fits = |count: usize| count * MIN_LIFELINE_SPACING + MIN_CAPTION_WIDTH <= width;
     if !fits(processes.len()) {
         processes.retain(|process| !matches!(process, ProcessId::Client(_)));
@@ -54,21 +54,21 @@ pub(crate) fn sequence_diagram_lines(
         processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
     }
     let lifelines = Lifelines {
-        history,
+        run_view,
         spacing: lifeline_spacing_beside_captions(processes.len(), width),
         processes,
     };
     let caption_width = width.saturating_sub(lifelines.width()) as u16;
 
     let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
-    let steps = step_numbers.clone().map_while(|number| history.run.with_steps().step_at(number));
+    let steps = step_numbers.clone().map_while(|number| run_view.run.with_steps().step_at(number));
     let entries: Vec<_> = steps.map(DiagramEntry::Step).collect();
     for ((number, entry), row) in step_numbers.zip(&entries).zip(lifelines.rows(&entries)) {
-        let mut line = Line::from(step_number_span(history.run.with_steps(), number));
+        let mut line = Line::from(step_number_span(run_view.run.with_steps(), number));
         line.push_span(Span::styled(margin.time(number), DIM));
         line.extend(row);
-        line.extend(caption_of_steps(history, entry.steps(), caption_width));
-        if number > history.run.step_number() {
+        line.extend(caption_of_steps(run_view, entry.steps(), caption_width));
+        if number > run_view.run.step_number() {
             // A future step is dimmed. It loses its colors, which would be unreadable when dim.
             line = Line::styled(line.to_string(), DIM);
         }
@@ -84,22 +84,22 @@ pub(super) fn lifeline_spacing_beside_captions(count: usize, width: usize) -> us
 }
 
 /// Includes even hidden leaders, because the arrow of each p1a and p2a needs a sender.
-fn shown_processes_and_all_leaders(history: &RunHistory<'_>) -> Vec<ProcessId> {
+fn shown_processes_and_all_leaders(run_view: &RunView<'_>) -> Vec<ProcessId> {
     let is_shown = |process: &ProcessId| {
-        history.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
+        run_view.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
     };
-    history.world().cluster().processes().filter(is_shown).collect()
+    run_view.world().cluster().processes().filter(is_shown).collect()
 }
 
 /// Returns `true` if `process` acts, is the sender of the message, or misses a message in any of
 /// the steps in `step_numbers`.
 pub(super) fn is_involved_in_steps(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     step_numbers: RangeInclusive<u32>,
     process: ProcessId,
 ) -> bool {
-    step_numbers.filter_map(|number| history.run.with_steps().step_at(number)).any(|step| {
-        let mut messages = chain(delivered_or_dropped_message(step), shown_losses(history, step));
+    step_numbers.filter_map(|number| run_view.run.with_steps().step_at(number)).any(|step| {
+        let mut messages = chain(delivered_or_dropped_message(step), shown_losses(run_view, step));
         step.action.involved_processes().any(|id| id == process)
             || messages.any(|envelope| envelope.to == process)
     })
@@ -152,25 +152,25 @@ impl<'a> StepMargin<'a> {
 /// Returns the caption of `steps`, which are one step or the deliveries of one broadcast. It names
 /// the message, or else summarizes the step. A note such as "chosen" follows if `width` allows.
 pub(super) fn caption_of_steps(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     steps: &[&Step],
     width: u16,
 ) -> Line<'static> {
-    let (view, Some(step)) = (history.view, steps.first()) else {
+    let (view, Some(step)) = (run_view.view, steps.first()) else {
         return Line::default();
     };
     if let ActionClass::Loss(envelope) = step.action.class() {
-        return lost_message_line(history, envelope, step, width);
+        return lost_message_line(run_view, envelope, step, width);
     }
     let mut line = match delivered_or_dropped_message(step) {
-        Some(envelope) => message_line(history, envelope, Some(step), width),
+        Some(envelope) => message_line(run_view, envelope, Some(step), width),
         None => highlight_notation(
             &truncate(&summarize_step(&view.with_colored_command_names(), step), width),
             PLAIN,
         ),
     };
     let makes_pvalue_chosen = |step: &&Step| step.after.monitor.newly_chosen_pvalue().is_some();
-    let lost = steps.iter().flat_map(|step| shown_losses(history, step)).collect_vec();
+    let lost = steps.iter().flat_map(|step| shown_losses(run_view, step)).collect_vec();
     let is_rejection = step.action.envelope().is_some_and(|reply| reply.message.is_rejection());
     let note = if step.ignores_late_reply() && !is_rejection {
         Span::styled(" not needed", DIM)
@@ -192,16 +192,16 @@ pub(super) fn caption_of_steps(
 /// Returns the message of `envelope` and the word "lost". If both don't fit in `width` columns, the
 /// message is reduced to its kind.
 fn lost_message_line(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     envelope: &Envelope,
     step: &Step,
     width: u16,
 ) -> Line<'static> {
     const NOTE: &str = " lost";
     let room = width.saturating_sub(NOTE.len() as u16);
-    let shortest = history.view.notation(Detail::Minimal).message(&envelope.message);
+    let shortest = run_view.view.notation(Detail::Minimal).message(&envelope.message);
     let mut line = if display_width(&shortest) <= room {
-        message_line(history, envelope, Some(step), room)
+        message_line(run_view, envelope, Some(step), room)
     } else {
         Line::from(truncate(envelope.message.kind().name(), room))
     };
@@ -212,14 +212,14 @@ fn lost_message_line(
 /// Returns the message of `envelope`, without its sender and receiver, in at most `width` columns.
 /// `step` delivers or drops it, and is `None` while it is in flight.
 pub(crate) fn message_line(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     envelope: &Envelope,
     step: Option<&Step>,
     width: u16,
 ) -> Line<'static> {
-    let view = history.view.with_colored_command_names();
+    let view = run_view.view.with_colored_command_names();
     let texts = Detail::ON_SCREEN.map(|detail| view.notation(detail).message(&envelope.message));
-    let Some(rejection) = history.rejection(envelope, step) else {
+    let Some(rejection) = run_view.rejection(envelope, step) else {
         return highlight_notation(&first_fitting_text(texts, width), PLAIN);
     };
     // Without color, only its note tells a late rejection from one that preempts.

@@ -26,7 +26,7 @@ use ratatui::widgets::Borders;
 
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step, World};
-use crate::tui::scene::RunHistory;
+use crate::tui::scene::RunView;
 use crate::tui::widgets::highlight::{line_with_merged_spans, message_style, rejection_style};
 use crate::tui::widgets::text::junction_symbol;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN};
@@ -86,15 +86,15 @@ pub(super) fn delivered_or_dropped_message(step: &Step) -> Option<&Envelope> {
 
 /// Returns the messages that are lost as `step` sends them, except those that the view hides.
 pub(super) fn shown_losses<'a>(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     step: &'a Step,
 ) -> impl Iterator<Item = &'a Envelope> {
-    step.lost_messages().filter(|envelope| history.view.shows_message(envelope))
+    step.lost_messages().filter(|envelope| run_view.view.shows_message(envelope))
 }
 
 /// The processes of a diagram, at equal distances.
 pub(super) struct Lifelines<'a> {
-    pub(super) history: &'a RunHistory<'a>,
+    pub(super) run_view: &'a RunView<'a>,
     pub(super) processes: Vec<ProcessId>,
     /// The distance between two lifelines, which is at least [`MIN_LIFELINE_SPACING`].
     pub(super) spacing: usize,
@@ -133,7 +133,7 @@ impl Lifelines<'_> {
     /// Returns the world as it is before each of `entries`.
     fn worlds_before<'w>(&'w self, entries: &[DiagramEntry<'w>]) -> Vec<&'w World> {
         let first_step = entries.iter().flat_map(DiagramEntry::steps).next();
-        let mut world = first_step.map_or(self.history.world(), |step| &step.before.world);
+        let mut world = first_step.map_or(self.run_view.world(), |step| &step.before.world);
         let mut worlds = Vec::new();
         for entry in entries {
             worlds.push(world);
@@ -279,8 +279,8 @@ impl<'a> Canvas<'a> {
     /// Marks the receiver of each message that is lost in the step that sends it.
     fn mark_losses(&mut self, entries: &[DiagramEntry<'_>]) {
         for (row, entry) in entries_with_start_rows(entries) {
-            let history = self.lifelines.history;
-            let lost = entry.steps().iter().flat_map(|step| shown_losses(history, step));
+            let run_view = self.lifelines.run_view;
+            let lost = entry.steps().iter().flat_map(|step| shown_losses(run_view, step));
             for column in lost.filter_map(|envelope| self.lifelines.column(envelope.to)) {
                 self.cells[row + entry.height() - 1][column] = LOSS_MARK;
             }
@@ -344,7 +344,7 @@ impl<'a> Canvas<'a> {
         let Some((from, to)) = self.lifelines.arrow_columns(envelope) else {
             return;
         };
-        let style = arrow_style(self.lifelines.history, envelope, Some(step));
+        let style = arrow_style(self.lifelines.run_view, envelope, Some(step));
         let shaft = if step.ignores_late_reply() { "─" } else { "━" };
         self.draw_shaft(row, (from, to), (shaft, style));
         self.draw_head(row, (from, to), step, style);
@@ -362,7 +362,7 @@ impl<'a> Canvas<'a> {
         arrows.sort_by_key(|((from, to), ..)| std::cmp::Reverse(from.abs_diff(*to)));
         let mut trunk_directions = BTreeSet::new();
         for ((from, to), envelope, step) in arrows {
-            let style = arrow_style(self.lifelines.history, envelope, Some(step));
+            let style = arrow_style(self.lifelines.run_view, envelope, Some(step));
             let (branch, trunk_end, corner) = if from < to {
                 (to - BRANCH_LENGTH, "┓", "┗")
             } else {
@@ -380,7 +380,7 @@ impl<'a> Canvas<'a> {
     fn draw_stubs(&mut self, row: usize, envelopes: &[&Envelope]) {
         for envelope in envelopes {
             if let Some((from, head)) = self.lifelines.in_flight_arrow_columns(envelope) {
-                let style = arrow_style(self.lifelines.history, envelope, None);
+                let style = arrow_style(self.lifelines.run_view, envelope, None);
                 self.draw_shaft(row, (from, head), ("─", style));
                 self.cells[row][head] = (if from < head { "▷" } else { "◁" }, style);
             }
@@ -407,7 +407,7 @@ impl<'a> Canvas<'a> {
     fn draw_head(&mut self, row: usize, (from, to): (usize, usize), step: &Step, style: Style) {
         let (head, mut column) = if from < to { ("▶", to - 1) } else { ("◀", to + 1) };
         // The arrow makes the mark of a delivery redundant, but not that of a loss or a rejection.
-        if is_delivery_without_rejection(self.lifelines.history, step) {
+        if is_delivery_without_rejection(self.lifelines.run_view, step) {
             self.cells[row][to] = LIFELINE;
             let delay_line = self.delay_lines[row][column];
             if delay_line.contains(Borders::LEFT) {
@@ -433,18 +433,18 @@ impl<'a> Canvas<'a> {
 }
 
 /// Returns `true` if `step` delivers a message, and the receiver is not shown to reject it.
-fn is_delivery_without_rejection(history: &RunHistory<'_>, step: &Step) -> bool {
+fn is_delivery_without_rejection(run_view: &RunView<'_>, step: &Step) -> bool {
     matches!(step.action.class(), ActionClass::Delivery(_))
-        && history.rejection_sent_in(step).is_none()
+        && run_view.rejection_sent_in(step).is_none()
 }
 
 /// Puts a mark on the lifelines of the processes that `step` happens to.
 fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [StyledSymbol]) {
-    let history = lifelines.history;
+    let run_view = lifelines.run_view;
     let mark = match step.action.class() {
-        ActionClass::Delivery(envelope) => match history.rejection_sent_in(step) {
+        ActionClass::Delivery(envelope) => match run_view.rejection_sent_in(step) {
             Some(rejection) => ("✗", rejection_style(rejection).patch(BOLD)),
-            None => (DELIVERY_MARK, arrow_style(history, envelope, Some(step))),
+            None => (DELIVERY_MARK, arrow_style(run_view, envelope, Some(step))),
         },
         ActionClass::Loss(_) => LOSS_MARK,
         ActionClass::Crash(_) => ("✗", FAULT),
@@ -470,9 +470,9 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [StyledSymbol]) {
 
 /// Returns the style of `envelope` in `step` or, without a step, now that it is in flight.
 pub(super) fn arrow_style(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     envelope: &Envelope,
     step: Option<&Step>,
 ) -> Style {
-    message_style(envelope, history.rejection(envelope, step))
+    message_style(envelope, run_view.rejection(envelope, step))
 }

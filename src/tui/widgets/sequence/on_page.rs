@@ -24,7 +24,7 @@ use super::in_panel::{caption_of_steps, lifeline_spacing_beside_captions, messag
 use super::lifelines::{DiagramEntry, Lifelines, MIN_SPACING_FOR_FANS, entries_with_start_rows};
 use crate::engine::protocol::{Ballot, Phase, PhaseRequest, ProcessId};
 use crate::engine::sim::{ActionClass, Envelope, Step};
-use crate::tui::scene::{RunHistory, displayed_messages};
+use crate::tui::scene::{RunView, displayed_messages};
 use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{draw_lines, role_name};
 use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN, leader_fill};
@@ -44,16 +44,16 @@ const BRACKET_WIDTH: u16 = 9;
 const MAX_STEPS: u32 = 500;
 
 /// Draws the steps from `first_step` on. Every displayed process has a lifeline from the start.
-pub(crate) fn draw(history: &RunHistory<'_>, first_step: u32, area: Rect, buf: &mut Buffer) {
-    let processes: Vec<_> = history
+pub(crate) fn draw(run_view: &RunView<'_>, first_step: u32, area: Rect, buf: &mut Buffer) {
+    let processes: Vec<_> = run_view
         .world()
         .cluster()
         .processes()
-        .filter(|process| history.view.shows_process(*process))
+        .filter(|process| run_view.view.shows_process(*process))
         .collect();
-    match LabeledDiagram::new(history, first_step, processes.clone(), area) {
+    match LabeledDiagram::new(run_view, first_step, processes.clone(), area) {
         Some(diagram) => diagram.draw(buf),
-        None => draw_with_captions(history, first_step, processes, area, buf),
+        None => draw_with_captions(run_view, first_step, processes, area, buf),
     }
 }
 
@@ -64,23 +64,23 @@ fn page_entries<'a>(
     first_step: u32,
     max_in_flight_entries: usize,
 ) -> Vec<DiagramEntry<'a>> {
-    let history = lifelines.history;
-    let last = history.run.step_number();
+    let run_view = lifelines.run_view;
+    let last = run_view.run.step_number();
     let first_step = first_step.max(last.saturating_sub(MAX_STEPS));
-    let steps = (first_step..=last).filter_map(|number| history.run.with_steps().step_at(number));
+    let steps = (first_step..=last).filter_map(|number| run_view.run.with_steps().step_at(number));
     let is_shown = |step: &&Step| {
         let message = step.action.envelope();
-        message.is_none_or(|message| history.view.shows_message(message))
+        message.is_none_or(|message| run_view.view.shows_message(message))
     };
     let past = steps.filter(is_shown).map(DiagramEntry::Step);
     let mut entries: Vec<DiagramEntry<'_>> = Vec::new();
-    for entry in past.chain(in_flight_entries(history, max_in_flight_entries)) {
+    for entry in past.chain(in_flight_entries(run_view, max_in_flight_entries)) {
         // A p1b that arrives after the quorum would seem to cause a p2a that is drawn below it. So
         // insert each entry above any late replies to its sender.
         let late_replies = entries
             .iter()
             .rev()
-            .take_while(|earlier| is_late_reply_to_sender(history, &entry, earlier));
+            .take_while(|earlier| is_late_reply_to_sender(run_view, &entry, earlier));
         let index = entries.len() - late_replies.count();
         match (entries[..index].last_mut(), &entry) {
             (Some(last), DiagramEntry::Step(step)) if continues_fan(lifelines, last, step) => {
@@ -94,20 +94,20 @@ fn page_entries<'a>(
 
 /// Returns `true` if `reply` goes to the sender of `entry`, and comes too late to matter.
 fn is_late_reply_to_sender(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     entry: &DiagramEntry<'_>,
     reply: &DiagramEntry<'_>,
 ) -> bool {
     let sender = entry.messages().first().map(|envelope| envelope.from);
-    has_only_late_replies(history, reply)
+    has_only_late_replies(run_view, reply)
         && reply.messages().iter().all(|envelope| Some(envelope.to) == sender)
 }
 
-fn has_only_late_replies(history: &RunHistory<'_>, entry: &DiagramEntry<'_>) -> bool {
+fn has_only_late_replies(run_view: &RunView<'_>, entry: &DiagramEntry<'_>) -> bool {
     match entry {
         DiagramEntry::Step(step) => step.ignores_late_reply(),
         DiagramEntry::InFlight(replies) => {
-            replies.iter().all(|reply| history.world().is_late_reply(reply))
+            replies.iter().all(|reply| run_view.world().is_late_reply(reply))
         }
         DiagramEntry::Blank | DiagramEntry::Fan(_) => false,
     }
@@ -131,8 +131,8 @@ fn continues_fan(lifelines: &Lifelines<'_>, entry: &DiagramEntry<'_>, step: &Ste
 
 /// Returns the messages in flight, with one entry for equal messages in a row. If that makes more
 /// than `max_entries`, the last entry takes all the rest.
-fn in_flight_entries<'a>(history: &RunHistory<'a>, max_entries: usize) -> Vec<DiagramEntry<'a>> {
-    let envelopes: Vec<_> = displayed_messages(history.run.with_steps(), history.view).collect();
+fn in_flight_entries<'a>(run_view: &RunView<'a>, max_entries: usize) -> Vec<DiagramEntry<'a>> {
+    let envelopes: Vec<_> = displayed_messages(run_view.run.with_steps(), run_view.view).collect();
     let groups = envelopes.chunk_by(|first, second| first.message == second.message);
     let mut groups: Vec<_> = groups.map(Vec::from).collect();
     if groups.len() > max_entries {
@@ -143,22 +143,22 @@ fn in_flight_entries<'a>(history: &RunHistory<'a>, max_entries: usize) -> Vec<Di
 }
 
 /// Returns what `entry` shows, in at most `width` columns.
-fn entry_text(history: &RunHistory<'_>, entry: &DiagramEntry<'_>, width: u16) -> Line<'static> {
+fn entry_text(run_view: &RunView<'_>, entry: &DiagramEntry<'_>, width: u16) -> Line<'static> {
     match entry {
         DiagramEntry::Blank => Line::default(),
         DiagramEntry::Step(_) | DiagramEntry::Fan(_) => {
-            caption_of_steps(history, entry.steps(), width)
+            caption_of_steps(run_view, entry.steps(), width)
         }
-        DiagramEntry::InFlight(envelopes) => in_flight_text(history, envelopes, width),
+        DiagramEntry::InFlight(envelopes) => in_flight_text(run_view, envelopes, width),
     }
 }
 
-fn in_flight_text(history: &RunHistory<'_>, group: &[&Envelope], width: u16) -> Line<'static> {
+fn in_flight_text(run_view: &RunView<'_>, group: &[&Envelope], width: u16) -> Line<'static> {
     const NOTE: &str = " in flight";
     if group.iter().any(|other| other.message != group[0].message) {
         return Line::styled(format!("+{} more{NOTE}", group.len()), DIM);
     }
-    let mut line = message_line(history, group[0], None, width.saturating_sub(NOTE.len() as u16));
+    let mut line = message_line(run_view, group[0], None, width.saturating_sub(NOTE.len() as u16));
     line.push_span(Span::styled(NOTE, DIM));
     // The arrow of a message in flight stops short of its receiver, so the text names the receiver.
     if group.iter().all(|other| other.to == group[0].to) {
@@ -172,14 +172,14 @@ fn in_flight_text(history: &RunHistory<'_>, group: &[&Envelope], width: u16) -> 
 
 /// Draws the captions to the right of the lifelines, and only the newest steps that fit.
 fn draw_with_captions(
-    history: &RunHistory<'_>,
+    run_view: &RunView<'_>,
     first_step: u32,
     processes: Vec<ProcessId>,
     area: Rect,
     buf: &mut Buffer,
 ) {
     let lifelines = Lifelines {
-        history,
+        run_view,
         spacing: lifeline_spacing_beside_captions(processes.len(), area.width.into()),
         processes,
     };
@@ -187,7 +187,7 @@ fn draw_with_captions(
     let mut rows = lifelines.rows(&entries);
     let caption_width = usize::from(area.width).saturating_sub(lifelines.width()) as u16;
     for (row, entry) in entries_with_start_rows(&entries) {
-        rows[row].extend(entry_text(history, entry, caption_width));
+        rows[row].extend(entry_text(run_view, entry, caption_width));
     }
     rows.insert(0, highlight_notation(&lifelines.header(), BOLD));
     draw_lines(rows, area, buf);
@@ -239,7 +239,7 @@ struct PhaseBracket {
 impl<'a> LabeledDiagram<'a> {
     /// Returns `None` if the diagram doesn't fit in `area`.
     fn new(
-        history: &'a RunHistory<'a>,
+        run_view: &'a RunView<'a>,
         first_step: u32,
         processes: Vec<ProcessId>,
         area: Rect,
@@ -255,7 +255,7 @@ impl<'a> LabeledDiagram<'a> {
             return None;
         }
         let mut diagram = Self {
-            lifelines: Lifelines { history, processes, spacing },
+            lifelines: Lifelines { run_view, processes, spacing },
             area,
             body: Rect::new(area.x + left, area.y + 1, area.width - left, area.height - 1),
             entries: Vec::new(),
@@ -353,9 +353,9 @@ impl<'a> LabeledDiagram<'a> {
     /// Returns the text of `entry` between two spaces. It is bold, except for a message in flight
     /// or a late reply.
     fn label(&self, entry: &DiagramEntry<'_>) -> Line<'static> {
-        let history = self.lifelines.history;
-        let mut label = entry_text(history, entry, self.label_room().saturating_sub(3));
-        if !entry.steps().is_empty() && !has_only_late_replies(history, entry) {
+        let run_view = self.lifelines.run_view;
+        let mut label = entry_text(run_view, entry, self.label_room().saturating_sub(3));
+        if !entry.steps().is_empty() && !has_only_late_replies(run_view, entry) {
             for span in &mut label.spans {
                 span.style = span.style.patch(BOLD);
             }
@@ -384,7 +384,7 @@ impl<'a> LabeledDiagram<'a> {
     /// Returns the phase and the ballot that `entry` belongs to. A late reply belongs to none.
     fn phase_of(&self, entry: &DiagramEntry<'_>) -> Option<(Phase, Ballot)> {
         let envelope = *entry.messages().first()?;
-        if has_only_late_replies(self.lifelines.history, entry) {
+        if has_only_late_replies(self.lifelines.run_view, entry) {
             return None;
         }
         Some(match envelope.message.request_made_or_answered()? {

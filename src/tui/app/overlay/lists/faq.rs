@@ -14,7 +14,7 @@ use crate::tui::app::help::{GLOSSARY, HelpPage, LEGEND};
 use crate::tui::app::input::{AppCommand, Menu};
 use crate::tui::app::library::ContentLibrary;
 use crate::tui::app::overlay::{Picker, PickerEntry, suggested_goals};
-use crate::tui::scene::{RunHistory, SceneInput, Spoiler};
+use crate::tui::scene::{RunView, SceneInput, Spoiler};
 
 const CURRENT_RUN_GROUP: &str = "About this run";
 const CURRENT_PAGE_GROUP: &str = "About this page";
@@ -185,7 +185,7 @@ fn current_run_question_entries(scene_input: &SceneInput<'_>) -> Vec<PickerEntry
 }
 
 fn describe_chosen_commands(scene_input: &SceneInput<'_>) -> String {
-    let must_withhold_answer = RunHistory::new(scene_input).spoiler == Some(Spoiler::Answer);
+    let must_withhold_answer = RunView::new(scene_input).spoiler == Some(Spoiler::Answer);
     if must_withhold_answer {
         return "Answer the question on this page first.".to_owned();
     }
@@ -206,7 +206,7 @@ fn describe_chosen_commands(scene_input: &SceneInput<'_>) -> String {
 /// Returns the reachability questions, unless a search would give away the answer to a task or
 /// quiz.
 fn reachability_questions(scene_input: &SceneInput<'_>) -> Vec<PickerEntry> {
-    if RunHistory::new(scene_input).spoiler.is_some() {
+    if RunView::new(scene_input).spoiler.is_some() {
         return Vec::new();
     }
     let entries =

@@ -3,7 +3,7 @@
 
 use super::saved_run_entry;
 use crate::engine::narration::{ViewOptions, summarize_step};
-use crate::engine::timeline::{MarkKind, RunTree, TimelineMark};
+use crate::engine::timeline::{JumpTarget, JumpTargetKind, RunTree};
 use crate::engine::wording::format_count;
 use crate::lesson::LessonFrame;
 use crate::tui::app::input::{AppCommand, Move};
@@ -72,8 +72,8 @@ fn other_runs<'a>(
 fn event_entries(play: &FreePlay) -> Vec<PickerEntry> {
     let start = play.home_step();
     let mut events = vec![(start, "Start".to_owned())];
-    for mark in play.run().marks().iter().filter(|mark| mark.step > start) {
-        events.push((mark.step, describe_mark(play.view(), mark)));
+    for target in play.run().jump_targets().iter().filter(|target| target.step > start) {
+        events.push((target.step, describe_target(play.view(), target)));
     }
     events.sort_by_key(|(step, _)| *step);
     let entry = |(step, label)| {
@@ -105,15 +105,15 @@ fn branch_entries(view: &ViewOptions, run: &RunTree) -> impl Iterator<Item = Pic
     })
 }
 
-fn describe_mark(view: &ViewOptions, mark: &TimelineMark) -> String {
-    match &mark.kind {
-        MarkKind::Election(ballot) => format!("Election for {ballot}"),
-        MarkKind::Chosen(vote) => {
+fn describe_target(view: &ViewOptions, target: &JumpTarget) -> String {
+    match &target.kind {
+        JumpTargetKind::Election(ballot) => format!("Election for {ballot}"),
+        JumpTargetKind::Chosen(vote) => {
             let command = view.command_name(vote.command);
             format!("Slot {}: {command} is chosen", vote.slot)
         }
-        MarkKind::Crash(machine) => format!("{machine} crashes"),
-        MarkKind::NetworkFault => "Network fault".to_owned(),
-        MarkKind::Violation => "Invariant violation".to_owned(),
+        JumpTargetKind::Crash(machine) => format!("{machine} crashes"),
+        JumpTargetKind::NetworkFault => "Network fault".to_owned(),
+        JumpTargetKind::Violation => "Invariant violation".to_owned(),
     }
 }

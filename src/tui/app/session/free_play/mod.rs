@@ -15,11 +15,11 @@
 
 mod autoplay;
 pub(crate) mod experiment;
+mod free_play;
 pub(crate) mod navigation;
 pub(crate) mod options;
 mod origin;
 pub(crate) mod resume;
-mod state;
 mod stepper;
 mod unsafe_setting;
 mod visibility;
@@ -27,5 +27,5 @@ pub(crate) mod what_if;
 mod what_if_caption;
 
 pub(crate) use autoplay::AutoplaySpeed;
-pub(crate) use state::FreePlay;
+pub(crate) use free_play::FreePlay;
 pub(crate) use unsafe_setting::UnsafeSetting;

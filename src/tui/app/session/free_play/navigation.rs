@@ -6,7 +6,7 @@
 use super::FreePlay;
 use crate::engine::narration::Milestone;
 use crate::engine::protocol::{Message, ProcessId};
-use crate::engine::sim::{Action, ActionClass, Envelope, Progress};
+use crate::engine::sim::{Action, ActionClass, Envelope, ProgressVerdict};
 use crate::engine::timeline::RunTree;
 use crate::tui::app::input::{AppCommand, InputError, Move};
 
@@ -230,8 +230,8 @@ fn is_timed_run_stuck_for_good(run: &RunTree) -> bool {
         return false;
     }
     let (state, now) = (run.state(), clock.now());
-    if Progress::of(state, Some(clock)).is_stuck() {
-        clock.is_stalled(now) && !Progress::may_finish_open_slot(state, Some(clock))
+    if ProgressVerdict::of(state, Some(clock)).is_stuck() {
+        clock.is_stalled(now) && !ProgressVerdict::may_finish_open_slot(state, Some(clock))
     } else {
         let stall = clock.diagnose_stall(&state.world, now);
         stall.is_some_and(|stall| stall.needs_intervention())

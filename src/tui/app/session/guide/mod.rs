@@ -7,14 +7,14 @@
 //! question, the `OpenTask`, and the `PlottedRun` of a plot.
 
 mod choice;
-mod state;
+mod guide;
 mod student_work;
 mod task;
 mod text;
 
 pub(crate) use choice::ChoiceState;
 pub use choice::{ChoiceRow, Grade};
-pub(crate) use state::AfterLastFrame;
-pub use state::Guide;
+pub(crate) use guide::AfterLastFrame;
+pub use guide::Guide;
 pub use text::TextPanel;
 pub(crate) use text::{earlier_work_label, page_texts, position_label, text_panel};

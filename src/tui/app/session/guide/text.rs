@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use itertools::{Itertools, chain, iproduct};
 
 use super::choice::{ChoiceRow, ChoiceState, Grade, quiz_choices};
-use super::state::{AfterLastFrame, Guide};
+use super::guide::{AfterLastFrame, Guide};
 use crate::engine::narration::VoteGrid;
 use crate::engine::wording::format_count;
 use crate::lesson::format::join_markdown;

@@ -17,7 +17,7 @@ use crate::lesson::ShownRun;
 
 /// A run, and how much the panels and the log grid may tell about it.
 #[derive(Clone, Copy)]
-pub struct RunHistory<'a> {
+pub struct RunView<'a> {
     /// The run, at the state that is on screen.
     pub run: ShownRun<'a>,
     /// The fields and concepts that are visible.
@@ -30,7 +30,7 @@ pub struct RunHistory<'a> {
     pub(super) detail: DetailLevel,
 }
 
-impl<'a> RunHistory<'a> {
+impl<'a> RunView<'a> {
     /// Returns the run of `input`, with the limits on what its screen may reveal.
     pub fn new(input: &SceneInput<'a>) -> Self {
         let Disclosure { spoiler, detail, .. } = Disclosure::of(input);

@@ -331,7 +331,7 @@ impl App {
     /// Runs `command` if it is available, whether it came from a key, a click or an overlay. A
     /// command that has a notice or an effect returns it. For the commands that move through a run
     /// or a lesson (step, back, start over and so on), see `handle_move` in `free_play/navigation.rs`
-    /// and in `guide/state.rs`.
+    /// and in `guide/guide.rs`.
     #[allow(clippy::enum_glob_use, reason = "it keeps most commands to one line")]
     fn update(&mut self, command: AppCommand) -> UpdateResult {
         use AppCommand::*;

@@ -1,4 +1,4 @@
-//! Finds the *marks* of a run: notable events, such as elections and crashes, that the user can
+//! Finds the *jump targets* of a run: notable events, such as elections and crashes, that the user can
 //! jump to from a list.
 
 use crate::engine::protocol::{Ballot, PValue};
@@ -6,16 +6,16 @@ use crate::engine::sim::{ActionClass, Machine, Step};
 
 /// A notable event and the step in which it happened.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct TimelineMark {
+pub struct JumpTarget {
     /// The number of the step, from 1.
     pub step: u32,
     /// The event.
-    pub kind: MarkKind,
+    pub kind: JumpTargetKind,
 }
 
 /// The kinds of notable event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum MarkKind {
+pub enum JumpTargetKind {
     /// A leader started phase 1 with this ballot.
     Election(Ballot),
     /// A quorum accepted this pvalue, and its command had not been chosen for the slot before.
@@ -28,14 +28,14 @@ pub enum MarkKind {
     Violation,
 }
 
-/// Returns the marks of `step`, which is step `number` of its run.
-pub(super) fn marks_of(number: u32, step: &Step) -> impl Iterator<Item = TimelineMark> {
+/// Returns the jump targets of `step`, which is step `number` of its run.
+pub(super) fn jump_targets_of(number: u32, step: &Step) -> impl Iterator<Item = JumpTarget> {
     let fault = match step.action.class() {
         ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
             let was_up = step.before.world.is_machine_up(machine);
-            was_up.then_some(MarkKind::Crash(machine))
+            was_up.then_some(JumpTargetKind::Crash(machine))
         }
-        ActionClass::LinkCut | ActionClass::Slowdown(_) => Some(MarkKind::NetworkFault),
+        ActionClass::LinkCut | ActionClass::Slowdown(_) => Some(JumpTargetKind::NetworkFault),
         ActionClass::ProcessInitiative(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_)
@@ -46,9 +46,9 @@ pub(super) fn marks_of(number: u32, step: &Step) -> impl Iterator<Item = Timelin
         | ActionClass::OptionChangeOrWait => None,
     };
     let monitor = &step.after.monitor;
-    let election = step.started_election_ballot().map(MarkKind::Election);
-    let chosen = monitor.newly_chosen_pvalue().map(MarkKind::Chosen);
-    let violation = (!monitor.new_violations().is_empty()).then_some(MarkKind::Violation);
+    let election = step.started_election_ballot().map(JumpTargetKind::Election);
+    let chosen = monitor.newly_chosen_pvalue().map(JumpTargetKind::Chosen);
+    let violation = (!monitor.new_violations().is_empty()).then_some(JumpTargetKind::Violation);
     let kinds = [chosen, election, fault, violation].into_iter().flatten();
-    kinds.map(move |kind| TimelineMark { step: number, kind })
+    kinds.map(move |kind| JumpTarget { step: number, kind })
 }
