@@ -359,3 +359,14 @@ impl std::fmt::Display for DrawnScreen {
 pub(crate) fn without_whitespace(text: &str) -> String {
     text.split_whitespace().collect()
 }
+
+/// Opens the scenario with these RON `fields`.
+pub(super) fn scenario_with(fields: &str) -> Tui {
+    let text = format!("(format: 1, {fields})");
+    Tui::of(Session::from_scenario_text("test", &text).unwrap().0)
+}
+
+/// Returns the notice after entering `line` in the command line.
+pub(super) fn reply_to(tui: &mut Tui, line: &str) -> String {
+    tui.enter(":", line).app.notice().unwrap_or_default().to_owned()
+}

@@ -8,7 +8,7 @@ use paxoscope::engine::protocol::{Bug, BugGroup, Invariant, Slot};
 use paxoscope::engine::syntax::Scenario;
 
 use crate::common::screen::{Tui, lesson};
-use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, slide};
+use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, sandbox_after, slide};
 
 fn enabled_bugs(tui: &Tui) -> Vec<Bug> {
     Vec::from_iter(tui.world().context().options.bugs.clone())
@@ -255,4 +255,12 @@ fn derived_run_holds_only_its_own_path() {
         assert_eq!(run.branches().len(), 1);
         assert!(run.captioned_nodes().all(|node| run.step_number_of(node) > run.step_number()));
     }
+}
+
+#[test]
+fn comparison_with_correct_paxos_is_whole_or_absent() {
+    let mut tui = sandbox_after("option bugs +no_repropose");
+    tui.press("B end left left left");
+    tui.resize(100, 24).shows("and performs A.").does_not_show("In correct Paxos");
+    tui.resize(200, 50).shows("In correct Paxos: R1 performs A. It also proposes");
 }

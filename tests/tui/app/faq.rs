@@ -5,6 +5,7 @@ use paxoscope::lesson::FrameKind;
 use paxoscope::tui::app::{Overlay, Picker};
 
 use crate::common::screen::{Tui, lesson};
+use crate::tui::fixtures::slide;
 
 /// An entry is "near the top" if it is among this many first results.
 const MAX_RANK: usize = 3;
@@ -318,4 +319,11 @@ fn first_hit_answers_three_common_questions() {
         let detail = picker(&search(query)).selected_detail();
         assert!(detail.contains(answer), "{query}: {detail}");
     }
+}
+
+#[test]
+fn faq_crashes_the_leader_that_the_slide_shows() {
+    let mut tui = slide(33, 1);
+    tui.press("/").pick("What if the leader crashes now?");
+    assert!(!tui.is_up("L0"));
 }

@@ -10,7 +10,7 @@ use paxoscope::tui::scene::picture::MessageState;
 
 use crate::common::screen::Tui;
 
-use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, sandbox_after};
+use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, sandbox_after, scenario_with};
 
 /// Returns the names of the acceptors that L0 can reach.
 fn reachable_from_l0(tui: &Tui) -> Vec<String> {
@@ -271,4 +271,24 @@ fn rest_of_a_mistyped_target_does_not_run_as_keys() {
         let steps = tui.press("> space").step_number();
         assert_eq!(tui.press(keys).step_number(), steps, "{keys}");
     }
+}
+
+#[test]
+fn restored_link_is_named() {
+    let mut tui = sandbox();
+    tui.press("space x 2 x 3 x up").shows("A2 is reconnected to L0");
+    tui.press("enter").shows("A2 is reconnected to L0").does_not_show("partitioned");
+}
+
+#[test]
+fn only_the_acceptor_of_a_server_is_said_to_lose_its_disk() {
+    let mut tui = Tui::sandbox(Cluster::new_colocated(3, 1));
+    tui.apply("elect L0; wipe S0").shows("A0 loses its disk").does_not_show("S0 loses");
+}
+
+#[test]
+fn side_of_a_partition_says_which_quorum_it_lacks() {
+    let mut tui = scenario_with("options: (phase1_quorum: 3, phase2_quorum: 1)");
+    tui.apply("partition L0 A0 R0 | L1 A1 A2 R1");
+    assert_eq!(tui.text().matches("no phase 1 quorum").count(), 2, "{}", tui.text());
 }

@@ -192,3 +192,9 @@ fn run_that_is_found_from_a_slide_shows_what_an_experiment_on_it_shows() {
 fn end_of_an_experiment_names_a_replica_that_is_cut_off_from_the_decision() {
     slide(32, 1).apply("partition R1").press("> > >").shows("R1 lacks slot 1's decision");
 }
+
+#[test]
+fn finished_experiment_names_the_replica_that_lacks_a_decision() {
+    let mut tui = slide(37, 1);
+    tui.press("d 3 > >").shows("R2 has missed slot 1's decision").does_not_show("Nothing is left");
+}

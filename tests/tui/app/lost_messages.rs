@@ -7,6 +7,7 @@ use paxoscope::tui::app::Session;
 
 use crate::common::screen::{Tui, lesson};
 use crate::sample_in_debug_build;
+use crate::tui::fixtures::{reply_to, slide};
 
 fn sandbox_after(actions: &str) -> Tui {
     let mut tui = Tui::of(Session::default_sandbox());
@@ -160,4 +161,24 @@ fn symbol_of_a_lost_message_is_always_followed_by_text() {
         });
     }
     crate::assert_default_seeds_cover(count > 0, count);
+}
+
+#[test]
+fn missing_request_is_blamed_on_the_crash_that_lost_it() {
+    let reply = reply_to(&mut sandbox_after("crash A0; elect L0"), "phase1 L0 A0 A1");
+    assert!(reply.contains("is lost") && !reply.contains("elect"), "{reply}");
+}
+
+#[test]
+fn replica_that_learns_a_lost_decision_again_performs_nothing() {
+    let mut tui = sandbox_after(
+        "option stable -replica.decisions; elect L0; put k v; deliver all; restart R0; elect L1; \
+         phase1 L1 A0 A1; phase2 L1 A0 A1; deliver L1>R0",
+    );
+    tui.shows("R0 learns that A is decided for slot 1.");
+}
+
+#[test]
+fn resend_counts_the_receivers_that_have_no_box() {
+    slide(11, 1).press("d 1 space").shows("resends p1a(0.1) to 3 nodes.");
 }

@@ -30,5 +30,4 @@ mod suggested_steps;
 mod tasks;
 mod textbook_notation;
 pub(super) mod timed_mode;
-mod true_statements;
 mod what_if;

@@ -13,7 +13,7 @@ use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::{RunTree, run_from_scenario};
 use paxoscope::tui::app::Key;
 
-use crate::common::screen::Tui;
+use crate::common::screen::{Tui, lesson};
 
 use crate::tui::fixtures::{
     DrawnScreen, cluster, sandbox, sandbox_after, slide, without_whitespace,
@@ -628,4 +628,31 @@ fn question_that_takes_a_vote_back_gets_no_grid() {
     let mut tui = sandbox();
     tui.press("> >").enter(":", "reach A0 none, A1 none, A2 0.0 A");
     tui.shows("No. A0 has already voted").does_not_show("✓?");
+}
+
+/// Asks the model checker `question` in the command line, and returns its verdict.
+fn verdict_on(tui: &mut Tui, question: &str) -> String {
+    tui.enter(":", question).wait(0);
+    tui.app.notice().unwrap_or_default().to_owned()
+}
+
+#[test]
+fn model_checker_gives_true_reasons() {
+    let mut tui = sandbox_after("elect L0; put k 1; deliver all; put k 2; deliver all");
+    tui.press("/").paste("A is chosen for slot 2").pick("A is chosen for slot 2").wait(0);
+    tui.shows("B is already chosen for slot 2");
+
+    let verdict =
+        verdict_on(&mut sandbox_after("option bugs +amnesia; crash L0"), "reach A0 0.0 x");
+    assert!(!verdict.is_empty() && !verdict.contains("running replica"), "{verdict}");
+
+    let verdict = verdict_on(&mut sandbox(), "reach A0 1 X, A1 2 Y");
+    assert!(verdict.contains("In that state, a higher ballot that hears only"), "{verdict}");
+}
+
+#[test]
+fn review_asks_the_model_checker_a_question_that_earlier_steps_do_not_affect() {
+    let say = lesson("review").pages.last().unwrap().say.to_string();
+    let question = say.split('`').nth(1).unwrap();
+    sandbox().press("> >").enter(":", question).shows("Yes, in");
 }

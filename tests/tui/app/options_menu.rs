@@ -12,7 +12,7 @@ use proptest::sample::{Index, select};
 
 use crate::common::screen::Tui;
 use crate::common::strategies::cases;
-use crate::tui::fixtures::{Opener, sandbox, sandbox_after, slide};
+use crate::tui::fixtures::{Opener, sandbox, sandbox_after, scenario_with, slide};
 
 /// A run whose settings the menu could not have made, as from a file or from flags.
 fn unusual_run() -> Tui {
@@ -139,4 +139,13 @@ fn back_off_that_is_changed_and_changed_back_keeps_a_duel_that_was_just_picked()
 #[test]
 fn typing_a_number_names_the_keys_that_change_the_value() {
     Tui::sandbox(Cluster::default()).press("o 5").shows("The arrow keys change the value");
+}
+
+#[test]
+fn options_menu_describes_the_acceptors_that_are_voting_and_the_disk_that_a_bug_erases() {
+    let mut tui = scenario_with("cluster: (standby: 2), options: (window: 1)");
+    tui.apply("elect L0; submit C0 reconfigure A0 A1 A2 A3 A4; deliver all");
+    tui.press("o down down down right up up up").shows("A quorum is 3 of 5");
+    tui.press("right").shows("A quorum is 3 of 4");
+    sandbox_after("option bugs +amnesia").press("o up").shows("lost (bug)");
 }

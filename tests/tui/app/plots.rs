@@ -6,6 +6,8 @@ use paxoscope::lesson::{ShownRun, built_in_lessons};
 use paxoscope::tui::scene::Scene;
 
 use crate::common::screen::Tui;
+use crate::tui::app::timed_mode::play_for_seconds;
+use crate::tui::fixtures::sandbox;
 
 fn shown_run(tui: &Tui) -> ShownRun<'_> {
     tui.app.session().unwrap().run()
@@ -111,4 +113,37 @@ fn time_axis_has_ticks_and_its_labels_read_in_order() {
         text.find("5 s: L1 crashes").unwrap() < text.find("6 s: A0 crashes").unwrap(),
         "{text}"
     );
+}
+
+#[test]
+fn plot_has_no_bar_for_an_unfinished_second() {
+    let bar_count = |tui: &Tui| {
+        let text = tui.text();
+        let panel = text.lines().flat_map(|line| line.chars().skip(120));
+        panel.filter(|char| ('▁'..='█').contains(char)).count()
+    };
+    let mut tui = sandbox();
+    play_for_seconds(tui.resize(170, 48).press("t g"), 3).wait(100);
+    let after_three_seconds = bar_count(&tui);
+    assert!(after_three_seconds > 0, "{}", tui.text());
+    tui.wait(800);
+    assert_eq!(bar_count(&tui), after_three_seconds, "{}", tui.text());
+}
+
+#[test]
+fn plot_marks_each_event_as_what_it_is() {
+    let mut tui = sandbox();
+    tui.resize(120, 36).press("t space").apply("partition L1 | A0, L1 | A1");
+    tui.apply("partition L1 | A0").shows("s: links restored");
+    tui.apply("wipe A2").shows("s: A2 loses its disk");
+}
+
+#[test]
+fn scale_of_a_plot_keeps_its_leading_digits() {
+    let mut tui = Tui::pages(
+        r#"Page(title: "Plot", say: "Words.", timed: (
+            cluster: (leaders: 1, clients: 1), plot: latency,
+            parts: [(say: "Words.", timetable: ["at 0s with delay=2000", "at 30s"])]))"#,
+    );
+    tui.press("space").shows("15000┤");
 }

@@ -161,3 +161,10 @@ fn preemption_without_a_running_rival_is_refused_at_once_and_its_target_is_ignor
 fn preemption_by_a_rival_without_a_quorum_is_refused_at_once() {
     sandbox_after("elect L0; partition L1").press("p").shows("No rival of L0 can reach a quorum");
 }
+
+#[test]
+fn deposed_leader_is_not_said_to_have_a_majority_or_to_lack_a_command() {
+    sandbox().press("> n L 0 A 0 enter > > > h > space").does_not_show("has a majority");
+    let mut tui = sandbox();
+    tui.press("> n L 0 R 0 A 0 enter > > > space space space").does_not_show("needs a command");
+}

@@ -137,3 +137,10 @@ fn autoplay_waits_behind_the_blank_screen() {
     tui.press("b").wait(1000);
     assert_eq!(tui.step_number(), step_number + 1);
 }
+
+#[test]
+fn prompts_and_announcements_promise_only_what_follows() {
+    sandbox().press("> p").shows("take over from L0").does_not_show("ballot above");
+    let mut tui = sandbox_after("option bugs +reuse_ballot; elect L0; deliver all; restart L0");
+    tui.press("esc").shows("starts an election").does_not_show("there has been none");
+}

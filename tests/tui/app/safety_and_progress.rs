@@ -4,8 +4,12 @@
 //! A fault on a lesson's page opens an *experiment*, a copy of the page's run. A *what-if* replays
 //! the run with other options (`o`). In a *duel* (`D`), two leaders keep preempting each other.
 
+use std::time::Duration;
+
 use paxoscope::engine::protocol::{Cluster, Slot};
-use paxoscope::engine::sim::ActionKind;
+use paxoscope::engine::sim::{ActionKind, BackOff, TimingSettings};
+use paxoscope::engine::timeline::next_timed_action;
+use paxoscope::tui::app::Session;
 
 use crate::common::binary;
 use crate::common::screen::{Tui, lesson};
@@ -209,4 +213,49 @@ fn requested_switch_to_crashed_acceptors_is_a_risk_even_if_its_client_forgets_it
     let mut tui = Tui::sandbox(Cluster { standby: 2, ..Cluster::default() });
     tui.apply("crash A3; crash A4").shows("can decide");
     tui.apply("reconfigure A0 A3 A4; restart C0").shows("may stall");
+}
+
+#[test]
+fn violation_does_not_hide_that_the_run_is_not_saved() {
+    let mut tui = sandbox_after("option bugs +amnesia");
+    tui.app.set_save_error(Some("the disk is full".to_owned()));
+    tui.press("B end").shows("SAFETY VIOLATION").shows("not saved");
+}
+
+#[test]
+fn leader_that_can_forget_its_ballot_is_not_promised_progress() {
+    sandbox_after(
+        "option bugs +reuse_ballot; elect L0; elect L0; deliver all; restart L0; elect L0; \
+         deliver all; submit C0 put k v; deliver all",
+    )
+    .does_not_show("can decide");
+}
+
+#[test]
+fn stale_read_is_found_after_the_writer_has_restarted() {
+    let mut tui = Tui::of(Session::default_sandbox());
+    tui.apply(
+        "option bugs +local_reads; elect L0; deliver all; partition R1 | L0 L1 R0; \
+         submit C0 put k v; deliver all; restart C0; submit C1 get k; deliver C1>R1; deliver R1>C1",
+    );
+    assert!(!tui.run_tree().state().monitor.violations().is_empty());
+}
+
+#[test]
+fn leaders_stop_competing_once_their_timeouts_have_adapted() {
+    let settings = TimingSettings {
+        back_off: BackOff::Adaptive,
+        timeout: Duration::from_millis(200),
+        ..TimingSettings::default()
+    };
+    let mut run = sandbox().run_tree().clone();
+    run.set_timing(Some(settings)).unwrap();
+    while let Some((time, action)) = next_timed_action(&run).filter(|(time, _)| time.as_secs() < 15)
+    {
+        run.apply_at_time(time, action).unwrap();
+    }
+    let mut tui = Tui::run(&run);
+    for _ in 0..60 {
+        tui.press("space").does_not_show("may stall");
+    }
 }

@@ -12,7 +12,7 @@ use paxoscope::tui::scene::StatusLineTopic;
 
 use crate::common::screen::Tui;
 
-use crate::tui::fixtures::{cluster, sandbox, sandbox_after};
+use crate::tui::fixtures::{cluster, for_each_lesson_frame, sandbox, sandbox_after};
 
 #[test]
 fn pressing_only_space_gets_a_command_decided_at_every_replica() {
@@ -608,4 +608,36 @@ fn full_width_keys_act_like_their_ascii_twins_except_in_a_text_field() {
     assert_eq!(sandbox().press("？").text(), sandbox().press("?").text());
     assert!(!sandbox().press("ｃ Ａ １").is_up("A1"));
     assert_eq!(sandbox().press("Ｃ ？ enter").run_tree().caption(), Some("？"));
+}
+
+#[test]
+fn network_is_called_empty_only_if_it_is() {
+    for_each_lesson_frame(|tui| {
+        let is_empty = tui.world().network().all_copies().next().is_none();
+        tui.press("d");
+        let is_called_empty = tui.app.notice() == Some("No message is in flight.");
+        assert_eq!(is_called_empty, is_empty, "{}", tui.text());
+        if tui.app.overlay().is_some() {
+            tui.press("esc");
+        }
+    });
+    sandbox_after("elect L0; partition L0 | A0 A1 A2").press("1").does_not_show("No message is in");
+}
+
+#[test]
+fn reset_during_a_duel_says_that_leaders_still_retry_at_once() {
+    sandbox().press("> D z").shows("still retry at once");
+}
+
+#[test]
+fn retrying_at_once_is_credited_to_the_pseudocode_because_the_paper_advises_against_it() {
+    sandbox().press("D > > > >").shows("retry at once, as in the pseudocode.");
+}
+
+#[test]
+fn garbage_collection_waits_only_for_a_majority_of_replicas() {
+    let mut tui = Tui::sandbox(Cluster { replicas: 3, ..Cluster::default() });
+    tui.apply("option garbage_collection true");
+    tui.press_until("space", 100, |tui| tui.text().contains("waits to hear"));
+    tui.shows("waits to hear from a majority");
 }

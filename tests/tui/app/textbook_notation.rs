@@ -7,7 +7,7 @@
 use paxoscope::engine::protocol::Cluster;
 
 use crate::common::screen::Tui;
-use crate::tui::fixtures::{sandbox, sandbox_after};
+use crate::tui::fixtures::{reply_to, sandbox, sandbox_after};
 
 /// Enters `line` on the command line, and returns the app's feedback: a verdict or an error.
 fn notice_after(tui: &mut Tui, line: &str) -> String {
@@ -222,4 +222,13 @@ fn question_may_have_multiples_of_ten_dashes_and_capitals() {
 fn question_about_promises_is_refused_with_the_reason() {
     let error = notice_after(&mut sandbox(), "reach A0 promised 2 accepted (1, v)");
     assert!(error.contains("Promises can't be asked about"), "{error}");
+}
+
+#[test]
+fn none_does_not_abbreviate_a_ballot() {
+    let mut tui = sandbox_after("elect L0; propose L0 1 A; phase1 L0 A0 A1; deliver L0>A0 p2a");
+    let reply = reply_to(&mut tui, "drop A0>L0 p2b(none, 1)");
+    assert!(reply.contains("is in flight"), "{reply}");
+    let mut tui = sandbox_after("elect L0; propose L0 1 A; phase1 L0 A0 A1; deliver L0>A2 p2a");
+    tui.apply("drop A2>L0 p2b(none, 1)");
 }

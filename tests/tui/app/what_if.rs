@@ -549,3 +549,11 @@ fn reset_starts_a_new_run_after_a_timed_experiment_has_started_afresh() {
     assert!(tui.is_in_experiment());
     assert_eq!(tui.run_tree().step_count_in_all_branches(), 0);
 }
+
+#[test]
+fn what_if_on_a_slide_counts_the_same_messages_in_its_caption_and_its_costs() {
+    let mut tui = slide(39, 2);
+    tui.press("o right right enter").has_caption("takes 14 messages");
+    let costs = tui.run_tree().costs().commands;
+    assert_eq!(costs.values().next_back().unwrap().messages, 14);
+}

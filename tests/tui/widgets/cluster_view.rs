@@ -22,7 +22,7 @@ use crate::common::random_run::Schedule;
 use crate::common::screen::{Tui, lesson};
 use crate::{sample_in_debug_build, scaled_case_count};
 
-use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, sandbox_after};
+use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, sandbox_after, scenario_with};
 
 /// Asserts that every node shows its name, and its `ballot_num` and `active` if it has them.
 #[track_caller]
@@ -494,4 +494,40 @@ fn narration_of_a_takeover_does_not_pass_off_a_part_as_the_whole() {
     // A0 and A1 also report slot 3, whose configuration L1 has not heard of.
     tui.apply("elect L1; phase1 L1 A0 A1");
     tui.shows("It keeps A").does_not_show("Phase 1 reported");
+}
+
+#[test]
+fn long_name_in_the_log_keeps_its_mark() {
+    let mut tui = scenario_with(r#"names: ["withdraw", "deposits"]"#);
+    tui.resize(120, 36).apply("elect L0; put k v; deliver all; put k w; deliver C0>R0");
+    tui.shows("…?");
+}
+
+#[test]
+fn log_marks_a_slot_as_skipped_only_if_the_replica_skipped_it() {
+    let decide_twice = "elect L0; put k v; deliver all; propose L0 2 A; deliver all";
+    sandbox_after(decide_twice).resize(120, 32).shows("-A- = skipped");
+    let mut tui = sandbox_after(&format!("option bugs +no_dedup; {decide_twice}"));
+    tui.resize(120, 32).shows("log: [A, A]").does_not_show("-A-");
+
+    // Switching the bug doesn't change what happened in the earlier slots.
+    tui.apply("option bugs -no_dedup").does_not_show("-A-");
+    let mut tui = sandbox_after(decide_twice);
+    tui.apply("option bugs +no_dedup; propose L0 3 A; deliver all");
+    tui.resize(120, 32).shows("log: [A, A]").shows("-A- = skipped");
+
+    // R0 performs slot 1 again after the restart, and still skips slot 2.
+    let mut tui = sandbox_after(&format!("option stable -replica.slot_out; {decide_twice}"));
+    let screen = tui.apply("restart R0; put k w; deliver all").resize(120, 32).text();
+    assert!(screen.lines().any(|row| row.contains("R0 ") && row.contains("-A-")), "{screen}");
+
+    // With the bug, R0 performs slot 2 after its next restart.
+    let screen = tui.apply("option bugs +no_dedup; restart R0; put k x; deliver all").text();
+    let is_marked = |name| screen.lines().any(|row| row.contains(name) && row.contains("-A-"));
+    assert!(!is_marked("R0 ") && is_marked("R1 "), "{screen}");
+}
+
+#[test]
+fn status_in_a_narrow_box_makes_sense() {
+    sandbox().press(">").repeat("space", 5).press("n R 1 enter").shows("awaits slot 1");
 }

@@ -101,3 +101,23 @@ fn only_a_question_hides_an_outdated_leader_and_does_so_even_after_a_fault() {
         tui.does_not_show("thinks").does_not_show("old leader");
     }
 }
+
+#[test]
+fn badge_of_a_slow_leader_shows_its_preemption() {
+    sandbox().press("> f l L 0 p L 0 end").shows("PREEMPTED");
+}
+
+#[test]
+fn crashed_box_counts_the_fields_that_the_state_tab_has_on_disk() {
+    let mut tui = sandbox_after("crash R1");
+    tui.shows("4 fields on disk");
+    assert_eq!(tui.resize(120, 50).press("i R 1").text().matches("(disk)").count(), 4);
+}
+
+#[test]
+fn crashed_client_looks_crashed() {
+    let mut tui = sandbox_after("put k v; crash C0");
+    tui.resize(120, 32).shows("Client C0   crashed");
+    // On a tall screen, a client has a box.
+    tui.resize(120, 50).shows(" crashed ");
+}

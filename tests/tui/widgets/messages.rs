@@ -15,7 +15,7 @@ use crate::common::screen::{Tui, lesson};
 use crate::engine::timeline::link;
 use crate::scaled_case_count;
 
-use crate::tui::fixtures::{DrawnScreen, cluster, play_at_random, sandbox_after};
+use crate::tui::fixtures::{DrawnScreen, cluster, play_at_random, sandbox, sandbox_after};
 
 const ROOMY_SCREEN: (u16, u16) = (120, 60);
 
@@ -270,4 +270,13 @@ fn stuck_cluster_offers_the_repairs_first() {
     let mut tui = sandbox_after("crash A2; partition L0 A0 R0 | L1 A1 R1");
     tui.press_until("space", 100, |tui| tui.scene().next_action.is_none());
     tui.shows("[r] restart").shows("[h] heal");
+}
+
+#[test]
+fn message_on_a_cut_link_stays_at_its_acceptor() {
+    let mut tui = sandbox();
+    let screen = DrawnScreen::of(tui.press("space x 3"));
+    let a2 = screen.node_area("A2".parse().unwrap());
+    let walls = screen.lane_cells("║");
+    assert!(!walls.is_empty() && walls.iter().all(|wall| wall.x >= a2.x), "{screen}");
 }

@@ -3,6 +3,7 @@
 mod animation;
 mod cluster_view;
 mod colors;
+mod costs_tab;
 mod crashed_and_outdated_nodes;
 mod dense_screens;
 mod description;

@@ -3,7 +3,9 @@
 
 use paxoscope::engine::narration::ViewOptions;
 use paxoscope::engine::narration::pseudocode::{ExecutedLine, LineStatus, executed_handlers};
+use paxoscope::engine::protocol::{ProtocolOptions, Slot};
 use paxoscope::engine::sim::{Setup, State};
+use paxoscope::lesson::pseudocode_with_lesson_links;
 use paxoscope::tui::scene::picture::Prominence;
 use paxoscope::tui::widgets::{self, Overflow, STANDARD_SCREEN_SIZE};
 
@@ -256,4 +258,13 @@ fn real_votes_are_not_called_impossible_with_a_supposed_one() {
         "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1; elect L1; deliver L1>A2",
     );
     tui.enter(":", "reach A2 0.0 A").shows("✓? is impossible");
+}
+
+#[test]
+fn pseudocode_starts_at_the_first_slot_of_the_run() {
+    for (first_slot, text) in [(1, "1"), (0, "the first slot")] {
+        let options = ProtocolOptions { first_slot: Slot(first_slot), ..Default::default() };
+        let expected = format!("replica: slot_in = slot_out = {text}");
+        assert!(pseudocode_with_lesson_links(&options).iter().any(|line| line.text == expected));
+    }
 }

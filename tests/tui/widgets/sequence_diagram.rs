@@ -207,3 +207,11 @@ fn narrow_panel_still_says_that_a_message_is_lost() {
     let mut tui = sandbox();
     tui.resize(120, 32).redraw().press("> > space space d enter space tab").shows("response lost");
 }
+
+#[test]
+fn sequence_diagram_shows_who_missed_a_message() {
+    let mut tui = sandbox_after("elect L0; drop L0>A1");
+    tui.resize(170, 48).press("tab tab").shows("⊘");
+    let mut tui = sandbox_after("partition L0 A0 | A1 A2; elect L0");
+    tui.resize(170, 48).press("tab tab m").shows("(p1a to A1 and A2 lost)");
+}
