@@ -130,13 +130,14 @@ impl ReachQuestion {
         }
         let view = ViewOptions::default().with_colored_command_names();
         let slot = start.world.context().options.first_slot;
-        let mut grid = VoteGrid::with_supposed_votes(&view, start, slot, &self.wanted.votes(slot));
+        let mut grid =
+            VoteGrid::with_hypothetical_votes(&view, start, slot, &self.wanted.votes(slot));
         for row in &mut grid.rows {
             let ballot = format_ballot(row.pvalue.ballot, self.numbering);
             row.label = format!("{ballot} {}", view.command_name(row.pvalue.command));
             row.is_impossible = reason.and_then(Reason::impossible_pvalue) == Some(row.pvalue);
         }
-        Some(grid).filter(VoteGrid::has_supposed_votes)
+        Some(grid).filter(VoteGrid::has_hypothetical_votes)
     }
 
     /// Rebuilds `actions`, a run that was found for a question in whole numbers, so that it is

@@ -66,8 +66,8 @@ pub struct PValueVoteRow {
     /// Whether each acceptor has accepted it, indexed by acceptor.
     pub accepted_by: Vec<bool>,
     /// The acceptors that have not accepted it, but have in a state that the user has asked about.
-    pub supposed_voters: AcceptorSet,
-    /// Whether those supposed votes are the reason why that state can't be reached.
+    pub hypothetical_voters: AcceptorSet,
+    /// Whether those hypothetical votes are the reason why that state can't be reached.
     pub is_impossible: bool,
     /// Whether each acceptor has promised a higher ballot. All `false` if the view hides that.
     pub promised_higher_by: Vec<bool>,
@@ -79,16 +79,16 @@ pub struct PValueVoteRow {
 impl VoteGrid {
     /// Returns the grid for `slot`. The cost depends only on the number of ballots in that slot.
     pub fn new(view: &ViewOptions, state: &State, slot: Slot) -> Self {
-        Self::with_supposed_votes(view, state, slot, &[])
+        Self::with_hypothetical_votes(view, state, slot, &[])
     }
 
-    /// Like [`Self::new`], but adds the `supposed` votes for `slot`, which the model checker has
+    /// Like [`Self::new`], but adds the `hypothetical` votes for `slot`, which the model checker has
     /// found to be unreachable from `state`.
-    pub(crate) fn with_supposed_votes(
+    pub(crate) fn with_hypothetical_votes(
         view: &ViewOptions,
         state: &State,
         slot: Slot,
-        supposed: &[(PValue, AcceptorId)],
+        hypothetical: &[(PValue, AcceptorId)],
     ) -> Self {
         let (world, history) = (&state.world, state.history());
         let acceptors: Vec<_> = world.cluster().acceptors().collect();
@@ -96,14 +96,14 @@ impl VoteGrid {
         let shows_promises = view.shows_concept(HideableConcept::PromisesInVoteGrid);
         let row_of = |pvalue: PValue| {
             let voters = history.voters(&pvalue);
-            let is_supposed =
-                |&id: &AcceptorId| supposed.contains(&(pvalue, id)) && !voters.contains(id);
-            let supposed_voters: AcceptorSet =
-                acceptors.iter().copied().filter(is_supposed).collect();
-            let is_chosen = if supposed_voters.count() == 0 {
+            let is_hypothetical =
+                |&id: &AcceptorId| hypothetical.contains(&(pvalue, id)) && !voters.contains(id);
+            let hypothetical_voters: AcceptorSet =
+                acceptors.iter().copied().filter(is_hypothetical).collect();
+            let is_chosen = if hypothetical_voters.count() == 0 {
                 history.is_pvalue_chosen(&pvalue)
             } else {
-                let has_voted = |id| voters.contains(id) || supposed_voters.contains(id);
+                let has_voted = |id| voters.contains(id) || hypothetical_voters.contains(id);
                 history.quorum_for_slot(slot).with_replies_where(has_voted).is_reached()
             };
             let has_promised_higher =
@@ -112,7 +112,7 @@ impl VoteGrid {
                 pvalue,
                 label: format!("{} {}", pvalue.ballot, view.command_name(pvalue.command)),
                 accepted_by: acceptors.iter().map(|&id| voters.contains(id)).collect(),
-                supposed_voters,
+                hypothetical_voters,
                 is_impossible: false,
                 promised_higher_by: acceptors.iter().map(has_promised_higher).collect(),
                 is_chosen: shows_chosen && is_chosen,
@@ -120,7 +120,7 @@ impl VoteGrid {
         };
         let mut pvalues: BTreeSet<PValue> =
             history.votes_in_slot(slot).map(|(pvalue, _)| *pvalue).collect();
-        pvalues.extend(supposed.iter().map(|(pvalue, _)| pvalue));
+        pvalues.extend(hypothetical.iter().map(|(pvalue, _)| pvalue));
         let rows: Vec<_> = pvalues.into_iter().rev().map(row_of).collect();
         Self {
             slot,
@@ -131,9 +131,9 @@ impl VoteGrid {
         }
     }
 
-    /// Returns `true` if any of the votes is only supposed.
-    pub(crate) fn has_supposed_votes(&self) -> bool {
-        self.rows.iter().any(|row| row.supposed_voters.count() > 0)
+    /// Returns `true` if any of the votes is only hypothetical.
+    pub(crate) fn has_hypothetical_votes(&self) -> bool {
+        self.rows.iter().any(|row| row.hypothetical_voters.count() > 0)
     }
 }
 

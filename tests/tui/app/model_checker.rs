@@ -601,14 +601,14 @@ fn negative_verdict_repeats_the_question_and_draws_its_votes_until_the_next_key(
     let partitioned = sandbox_after("partition L0 A0");
     for mut tui in [sandbox(), timed, partitioned, slide(24, 1), Tui::sandbox(cluster(3, 5, 2))] {
         tui.enter(":", "reach A0 0.0 A, A1 0.0 A, A2 1.0 B");
-        tui.shows("are A0 0.0 A, A1 0.0 A, A2 1.0 B?").shows("you supposed");
+        tui.shows("are A0 0.0 A, A1 0.0 A, A2 1.0 B?").shows("a hypothetical vote");
         assert_has_grid_rows(&tui, &["1.0 B · · ✓? impossible", "0.0 A ✓? ✓? · chosen"]);
         tui.press("esc").does_not_show("✓?");
     }
 }
 
 #[test]
-fn supposed_votes_are_drawn_with_the_real_ones_unless_the_search_ignores_those() {
+fn hypothetical_votes_are_drawn_with_the_real_ones_unless_the_search_ignores_those() {
     let mut tui = sandbox();
     tui.press("> >").enter(":", "reach A0 1.0 B");
     assert_eq!(DrawnScreen::of(&tui).labels().count(), 0, "a click would reach a hidden message");

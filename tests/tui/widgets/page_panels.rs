@@ -252,7 +252,7 @@ fn new_sandbox_says_what_each_role_is_for_until_its_first_step() {
 }
 
 #[test]
-fn real_votes_are_not_called_impossible_with_a_supposed_one() {
+fn real_votes_are_not_called_impossible_with_a_hypothetical_one() {
     let mut tui = sandbox();
     tui.apply(
         "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1; elect L1; deliver L1>A2",

@@ -10,7 +10,7 @@
 //!
 //! A row starts with its *label*, such as `R0` or `0.0 A`. The *tag* "chosen" may end a vote row. A
 //! `✗` means that the acceptor has not voted in that ballot, and has promised a higher one. A `✓?`
-//! is a vote that the user has supposed, in a question to which the model checker has said "No".
+//! is a hypothetical vote, from a question to which the model checker has said "No".
 //!
 //! For the safety proof, the grid marks ballots m and n, and the acceptors in both majorities:
 //!
@@ -223,8 +223,8 @@ impl VoteGrid {
     }
 
     fn footer(&self) -> Option<&'static str> {
-        if self.has_supposed_votes() {
-            Some("✓? = a vote that you supposed")
+        if self.has_hypothetical_votes() {
+            Some("✓? = a hypothetical vote")
         } else if self.rows.is_empty() {
             Some("no votes yet")
         } else if self.shows_not_chosen_caption {
@@ -364,7 +364,7 @@ impl VoteGrid {
     }
 }
 
-/// Returns the tag of a row whose supposed votes can't be cast. Its real votes are not to blame.
+/// Returns the tag of a row whose hypothetical votes can't be cast. Its real votes are not to blame.
 fn impossible_tag(row: &PValueVoteRow) -> Option<&'static str> {
     let has_real_vote = row.accepted_by.contains(&true);
     row.is_impossible.then_some(if has_real_vote { " ✓? is impossible " } else { " impossible " })
@@ -389,7 +389,7 @@ fn vote_row(
     {
         line.extend(if *has_accepted {
             centered_cell("✓", cell_width, vote_style)
-        } else if row.supposed_voters.contains(*id) {
+        } else if row.hypothetical_voters.contains(*id) {
             centered_cell("✓?", cell_width, vote_style)
         } else if *has_promised_higher {
             centered_cell("✗", cell_width, FAULT)

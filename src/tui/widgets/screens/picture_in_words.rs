@@ -6,7 +6,7 @@
 //! Message 3, L0 to A2: p2a(⟨0.0, 1, A⟩)                               a message, with its digit
 //! ```
 //!
-//! The words come from the same scene as the picture, so they keep the same secrets of a lesson.
+//! The words come from the same scene as the picture, so they hide whatever a lesson hides.
 
 use itertools::{Itertools, chain, izip};
 
@@ -162,8 +162,8 @@ fn describe_vote_row(row: &PValueVoteRow, grid: &VoteGrid) -> String {
     {
         if has_accepted {
             voters.push(id.to_string());
-        } else if row.supposed_voters.contains(id) {
-            voters.push(format!("{id} (supposed)"));
+        } else if row.hypothetical_voters.contains(id) {
+            voters.push(format!("{id} (hypothetical)"));
         } else if has_promised_higher {
             refusers.push(id);
         }
@@ -173,7 +173,7 @@ fn describe_vote_row(row: &PValueVoteRow, grid: &VoteGrid) -> String {
     let mut text =
         format!("Slot {}, ballot {ballot}: {command} is accepted by {voters}.", grid.slot);
     if row.is_impossible {
-        text += " What is supposed there is impossible.";
+        text += " The hypothetical votes are impossible.";
     } else if row.is_chosen {
         text += " It is chosen.";
     }

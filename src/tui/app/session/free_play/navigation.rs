@@ -106,7 +106,7 @@ fn undo(play: &mut FreePlay) -> Result<Option<String>, InputError> {
     check_can_go_back(play)?;
     play.navigate(|run| _ = run.undo());
     let notice =
-        "That change is undone, so <kbd>Space</kbd> leaves it out. <kbd>→</kbd> brings it back.";
+        "Undone. <kbd>Space</kbd> goes on without that change. <kbd>→</kbd> brings it back.";
     Ok(play.run().is_before_undone_change().then(|| notice.to_owned()))
 }
 
