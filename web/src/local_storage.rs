@@ -80,7 +80,7 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     library
 }
 
-/// What this tab knows of local storage.
+/// What this tab knows of the runs and the progress in local storage.
 ///
 /// Tabs never merge their work. If another tab writes a run that is open here, this tab goes on
 /// under a new name. Lesson progress that another tab saves replaces this tab's progress.

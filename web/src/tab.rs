@@ -108,7 +108,7 @@ impl Tab {
         let has_opened_file = is_open_file_event && result.is_ok();
         match result {
             Ok(effects) => self.perform(effects),
-            Err(error) => self.app.notify(error.to_string()),
+            Err(error) => self.report(EffectOutcome::Failed(error.to_string())),
         }
         let history =
             if has_opened_file || is_key_or_click && self.link_to_open_work() != previous_link {
@@ -357,7 +357,7 @@ impl Tab {
         let result =
             self.app.open_saved_run(name, self.storage.saved_run(name)?, has_exclusive_access);
         Some(result.unwrap_or_else(|error| {
-            self.app.notify(error.to_string());
+            self.report(EffectOutcome::Failed(error.to_string()));
             Vec::new()
         }))
     }

@@ -145,7 +145,8 @@ fn notes_text(guide: &Guide, covering: Option<&Session>) -> String {
     parts.join("\n\n")
 }
 
-/// Says how to get back from `session`. Each step changes this text, and so ends [`STRAY_KEY_ADVICE`].
+/// Says how to get back from `session`. Each step changes this text, and so ends
+/// [`STRAY_KEY_ADVICE`].
 fn describe_covering_session(session: &Session) -> String {
     let name = if session.guide().is_some() { "An FAQ entry" } else { "An experiment" };
     let step = session.run().step_number();

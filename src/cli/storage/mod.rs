@@ -30,7 +30,7 @@ use worker::{DiskReport, Job, ReportRequest, Worker, is_report_overdue};
 
 use super::file_io;
 use super::file_io::{DISK_TIMEOUT, disk_timeout_error};
-use crate::tui::app::{App, Effect, SaveData, SaveFileKey};
+use crate::tui::app::{App, Effect, EffectOutcome, SaveData, SaveFileKey};
 
 /// How long the program waits for its last writes when it exits.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(3);
@@ -195,16 +195,14 @@ impl Storage {
         let (text, lock_result) = match file_io::wait_for_disk(&reply, DISK_TIMEOUT) {
             Ok(opened) => opened,
             Err(error) => {
-                app.notify(format!("Can't open this run: {error}."));
-                return Vec::new();
+                return app.handle_outcome(EffectOutcome::Failed(format!(
+                    "Can't open this run: {error}."
+                )));
             }
         };
         let effects = match app.open_saved_run(stem, &text, lock_result.is_ok()) {
             Ok(effects) => effects,
-            Err(error) => {
-                app.notify(error.to_string());
-                return Vec::new();
-            }
+            Err(error) => return app.handle_outcome(EffectOutcome::Failed(error.to_string())),
         };
         if let Err(TryLockError::WouldBlock) = lock_result {
             let notice = chain([COPY_NOTICE], app.notice()).join("\n");

@@ -71,8 +71,8 @@ pub struct PValueVoteRow {
     pub is_impossible: bool,
     /// Whether each acceptor has promised a higher ballot. All `false` if the view hides that.
     pub promised_higher_by: Vec<bool>,
-    /// Whether a quorum has accepted the pvalue. Supposed voters count. Always `false` if the view
-    /// hides what is chosen.
+    /// Whether a quorum has accepted the pvalue. Hypothetical voters count. Always `false` if the
+    /// view hides what is chosen.
     pub is_chosen: bool,
 }
 

@@ -1,5 +1,5 @@
-//! Finds the *jump targets* of a run: notable events, such as elections and crashes, that the user can
-//! jump to from a list.
+//! Finds the *jump targets* of a run: notable events, such as elections and crashes, that the user
+//! can jump to from a list.
 
 use crate::engine::protocol::{Ballot, PValue};
 use crate::engine::sim::{ActionClass, Machine, Step};

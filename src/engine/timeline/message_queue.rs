@@ -72,7 +72,8 @@ impl LinkPriority {
             return if is_request { Self::ElectionRequest } else { Self::ElectionReply };
         }
         // In a duel, the first rejection starts an election. The old ballot's other requests would
-        // then be rejected in the middle of it. So both are ordinary, and the older requests go first.
+        // then be rejected in the middle of it. So both are ordinary, and the older requests go
+        // first.
         if !is_duel && carries(Message::is_rejection) {
             return Self::Rejection;
         }

@@ -48,10 +48,11 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// The messages of crashed senders (class 7) don't delay an election, though, so that the new
 /// leader finds the votes as they were at the crash.
 ///
-/// The schedule never restarts a node or heals the network. A cluster is [stuck](ProgressVerdict::Stuck)
-/// if it can decide no new command. The schedule then only delivers what is in flight, unless a
-/// leader can still finish a slot that it has begun. The result is `None` when a stuck cluster has
-/// nothing left to do, or when every client is waiting for something that can't arrive.
+/// The schedule never restarts a node or heals the network. A cluster is
+/// [stuck](ProgressVerdict::Stuck) if it can decide no new command. The schedule then only delivers
+/// what is in flight, unless a leader can still finish a slot that it has begun. The result is
+/// `None` when a stuck cluster has nothing left to do, or when every client is waiting for
+/// something that can't arrive.
 pub fn suggested_action(run: &RunTree, submission_mode: CommandSubmissionMode) -> Option<Action> {
     let (world, queue) = (run.world(), &run.nodes.current().message_queue);
     let next_message = queue.next_to_deliver(world);

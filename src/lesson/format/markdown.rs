@@ -60,7 +60,8 @@ pub(crate) enum MarkdownProblem {
     #[error("a `*` within a word starts emphasis; put a formula between backticks")]
     StarInWord,
     #[error(
-        "this list is read as part of the line above; put a blank line before it, and indent it like the rest"
+        "this is read as part of the line above; if it is a list, put a blank line before it and \
+         indent it like the rest, and otherwise break the line elsewhere"
     )]
     RunOnList,
     #[error("this defines a link that is never used, and is not shown; remove the colon")]
@@ -247,7 +248,7 @@ fn shown_events(text: &str) -> Vec<Event<'_>> {
             Event::SoftBreak => shown.push(Event::Text(" ".into())),
             Event::Start(Tag::Link { link_type, dest_url, id, .. }) => {
                 let shows_address =
-                    text[range].trim_start_matches(['<', '[']).starts_with(&*dest_url);
+                    text[range].split(['<', '>', '[', ']']).nth(1) == Some(&dest_url);
                 address = (!shows_address).then(|| printable_text(&format!(" ({dest_url})")));
                 shown.push(Event::Start(Tag::Link { link_type, dest_url, id, title: "".into() }));
             }

@@ -655,12 +655,16 @@ impl App {
             }
             EffectOutcome::QuitWouldLoseWork(error) => {
                 let warning = self.save_status.warn_before_quitting(error);
-                self.notify(warning);
-                self.is_screen_blanked = false;
+                self.show_failure(warning);
             }
-            EffectOutcome::Failed(reason) => self.notify(reason),
+            EffectOutcome::Failed(reason) => self.show_failure(reason),
         }
         Vec::new()
+    }
+
+    fn show_failure(&mut self, text: String) {
+        self.notify(text);
+        self.is_screen_blanked = false;
     }
 
     fn finish_deleting_run(&mut self, file_stem: &str) {
@@ -738,7 +742,7 @@ impl App {
 
 /// Reading the app, which changes nothing.
 impl App {
-    /// Returns the settings from the command line.
+    /// Returns the settings from the launch.
     pub const fn settings(&self) -> &LaunchSettings {
         &self.settings
     }

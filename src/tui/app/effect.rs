@@ -6,10 +6,11 @@ use super::input::InputError;
 use super::library::SaveData;
 
 /// A side effect for the caller to perform, because it needs the file system or the terminal.
-/// The caller reports any [`EffectOutcome`] back to the app.
+/// Deleting, writing and quitting end in an [`EffectOutcome`], which the caller reports to the app.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
-    /// Write this run or lesson progress to its file.
+    /// Write this run or lesson progress to its file, in the background. A failure is found later,
+    /// and becomes the app's [`save_error`](super::App::save_error).
     Save(Box<SaveData>),
     /// Read the saved run with this file stem, and pass it to [`App::open_saved_run`].
     ///

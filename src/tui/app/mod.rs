@@ -1,7 +1,7 @@
 //! The user interface as a state machine, with no rendering, file I/O, threads or clock.
 //!
 //! The caller reports key presses ([`App::handle_key`]) and elapsed time ([`App::tick`]), and
-//! performs the returned [`Effect`]s. Every key and click becomes an [`AppCommand`], and
+//! performs the returned [`Effect`]s. A bound key or a click becomes an [`AppCommand`], and
 //! `App::update` in `app.rs` shows what each one does. A [`Move`], such as Space or `z`,
 //! depends on the screen, so `update` passes it on to the [`Session`], which is the open run.
 //!

@@ -237,7 +237,8 @@ fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many
         });
         let keeps_first = if focus.is_some() { !is_leftover(stack[0]) } else { stack.len() == 1 };
         for (index, message) in stack.into_iter().enumerate() {
-            // The few labels that remain take the first rows, and leave the others to wires and dots.
+            // The few labels that remain take the first rows, and leave the others to wires and
+            // dots.
             message.assigned_row = None;
             let keeps_label = never_folds(message) || index == 0 && keeps_first;
             if !keeps_label {

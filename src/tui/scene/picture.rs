@@ -227,15 +227,16 @@ pub struct MessageView<'a> {
 pub enum Rejection {
     /// It rejects this ballot, and is news to the leader. It is red.
     Awaited(Ballot),
-    /// It can't preempt the leader: its scout or commander has exited, or the leader already knows of
-    /// a ballot that high. It is gray.
+    /// It can't preempt the leader: its scout or commander has exited, or the leader already knows
+    /// of a ballot that high. It is gray.
     Late,
     /// It has arrived after its scout or commander exited. It is gray too.
     Ignored,
 }
 
 impl Rejection {
-    /// Returns the mark of `envelope`, which is in flight in `world`, or `None` if it rejects nothing.
+    /// Returns the mark of `envelope`, which is in flight in `world`, or `None` if it rejects
+    /// nothing.
     pub(super) fn in_flight(world: &World, envelope: &Envelope) -> Option<Self> {
         let message = &envelope.message;
         let rejected = message.request_ballot().filter(|_| message.is_rejection())?;

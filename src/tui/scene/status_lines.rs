@@ -95,7 +95,11 @@ impl StatusLine {
 
     fn of_step(topic: StatusLineTopic, narration: StepNarration) -> Self {
         // Half of a comparison with correct Paxos may lack the very difference.
-        Self { topic, text: narration.to_string(), shorter_text: Some(narration.text) }
+        Self {
+            topic,
+            text: narration.to_string(),
+            shorter_text: narration.in_correct_paxos.map(|_| narration.text),
+        }
     }
 }
 

@@ -68,17 +68,17 @@ fn branches_are_listed_depth_first() {
 }
 
 #[test]
-fn marks_follow_the_current_branch() {
-    let marks = |run: &RunTree| -> Vec<String> {
+fn jump_targets_follow_the_current_branch() {
+    let targets = |run: &RunTree| -> Vec<String> {
         run.jump_targets()
             .into_iter()
-            .map(|mark| match mark.kind {
-                JumpTargetKind::Election(ballot) => format!("{} election {ballot}", mark.step),
+            .map(|target| match target.kind {
+                JumpTargetKind::Election(ballot) => format!("{} election {ballot}", target.step),
                 JumpTargetKind::Chosen(pvalue) => {
-                    format!("{} chosen {}", mark.step, pvalue.command)
+                    format!("{} chosen {}", target.step, pvalue.command)
                 }
-                JumpTargetKind::Crash(machine) => format!("{} crash {machine}", mark.step),
-                kind => format!("{} {kind:?}", mark.step),
+                JumpTargetKind::Crash(machine) => format!("{} crash {machine}", target.step),
+                kind => format!("{} {kind:?}", target.step),
             })
             .collect()
     };
@@ -89,12 +89,12 @@ fn marks_follow_the_current_branch() {
     let end = run.current_node_id();
     let first_branch = ["1 election 0.0", "10 chosen A", "11 crash A0"];
     run.jump_to_step(9);
-    assert_eq!(marks(&run), first_branch);
+    assert_eq!(targets(&run), first_branch);
     assert_eq!(run.quorum_completing_votes().count(), 0);
     apply_all(&mut run, "partition L0 | A1");
-    assert_eq!(marks(&run), ["1 election 0.0", "10 NetworkFault"]);
+    assert_eq!(targets(&run), ["1 election 0.0", "10 NetworkFault"]);
     run.jump(end);
-    assert_eq!(marks(&run), first_branch);
+    assert_eq!(targets(&run), first_branch);
     assert_eq!(run.quorum_completing_votes().count(), 1);
 }
 

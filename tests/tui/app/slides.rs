@@ -365,3 +365,11 @@ fn preview_of_the_slides_has_no_message_to_a_hidden_acceptor() {
     let screen = Tui::home(Vec::new()).press("down down").shows("▸ [3] Slides").text();
     assert_eq!(screen.matches("p2a").count(), 1, "{screen}");
 }
+
+#[test]
+fn failure_is_not_hidden_by_the_blank_screen() {
+    let mut tui = slides();
+    assert!(tui.press(".").app.is_screen_blanked());
+    _ = tui.app.handle_outcome(paxoscope::tui::app::EffectOutcome::Failed("No file.".to_owned()));
+    tui.shows("No file.");
+}

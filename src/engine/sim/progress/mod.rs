@@ -18,8 +18,8 @@
 //!
 //! A verdict may name a [`NewCommandBlocker`]: what would stop a command that nobody has submitted
 //! yet. When a run comes to a halt, the user is told of that blocker if it is
-//! [structural](ProgressVerdict::structural_blocker), such as a missing quorum. Otherwise they are told
-//! which reply the work under way is waiting for: see [`WaitForReply`](super::WaitForReply).
+//! [structural](ProgressVerdict::structural_blocker), such as a missing quorum. Otherwise they are
+//! told which reply the work under way is waiting for: see [`WaitForReply`](super::WaitForReply).
 
 mod blocker;
 mod possibilities;
@@ -84,8 +84,8 @@ impl ProgressVerdict {
     }
 }
 
-/// What the user can do to remove every [structural blocker](ProgressVerdict::structural_blocker): restart
-/// machines, heal the network, turn bugs off or start an election.
+/// What the user can do to remove every [structural blocker](ProgressVerdict::structural_blocker):
+/// restart machines, heal the network, turn bugs off or start an election.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Repair {
     /// Any one of these is enough.

@@ -168,7 +168,8 @@ impl ThroughputPlot<'_> {
         }
     }
 
-    /// Writes round times on the `axis`, where the marks have left room. A mark may stand for a tick.
+    /// Writes round times on the `axis`, where the marks have left room. A mark may stand for a
+    /// tick.
     fn draw_ticks(&self, axis: Rect, buf: &mut Buffer) {
         let Range { start, end } = self.time_range;
         let is_wide_enough = |&seconds: &u64| {

@@ -192,8 +192,8 @@ fn buses(fans: &[FanAtPort], rows: &[u16], spare_rows: u16) -> Option<Vec<Route>
     Some(routes)
 }
 
-/// Returns each fan with the *depth* of its bus: its row, counted from 0 at the hubs. A bus takes the
-/// first row from `margin` on that is past the label and the earlier buses that it overlaps.
+/// Returns each fan with the *depth* of its bus: its row, counted from 0 at the hubs. A bus takes
+/// the first row from `margin` on that is past the label and the earlier buses that it overlaps.
 fn bus_depths(fans: &[FanAtPort], margin: u16) -> Vec<(&FanAtPort, u16)> {
     let label = fans.iter().find_map(|fan| fan.label_in_row(0));
     let mut remaining = fans
@@ -253,9 +253,9 @@ impl Fan {
         self.wanted_port_x(false).clamp(first, last)
     }
 
-    /// Returns the place in the middle half of the hub that is nearest the middle of the feet. A port
-    /// at a corner would seem to belong to the next box. Unless it `is_alone`, a label moves left to
-    /// stay below its hub.
+    /// Returns the place in the middle half of the hub that is nearest the middle of the feet. A
+    /// port at a corner would seem to belong to the next box. Unless it `is_alone`, a label moves
+    /// left to stay below its hub.
     fn wanted_port_x(&self, is_alone: bool) -> u16 {
         let hub = self.hub;
         let (first, last) = self.outer_feet();
@@ -278,8 +278,8 @@ impl Fan {
         }
     }
 
-    /// Returns the left end of the hub. A label would hide the bend of its line if it began left of its
-    /// foot, so it stops there if that leaves the hub room for its `later_ports`.
+    /// Returns the left end of the hub. A label would hide the bend of its line if it began left of
+    /// its foot, so it stops there if that leaves the hub room for its `later_ports`.
     fn leftmost_port_x(&self, lane: Rect, later_ports: u16) -> u16 {
         if let (Shape::EndsInLabel { width, .. }, [foot]) = (self.shape, &self.feet[..]) {
             let x = if foot.leeway.is_empty() { foot.x } else { foot.leeway.x + 1 };
@@ -430,7 +430,8 @@ pub(super) fn cells_between(from: Position, to: Position) -> Vec<Position> {
 mod tests {
     use super::*;
 
-    /// Three hubs of 20 cells are above this lane, and its columns have their middles at 10, 30 and 50.
+    /// Three hubs of 20 cells are above this lane, and its columns have their middles at 10, 30 and
+    /// 50.
     const LANE: Rect = Rect::new(0, 3, 60, 5);
 
     fn tree(hub: u16, feet: &[u16], shape: Shape) -> Tree {

@@ -103,8 +103,9 @@ fn wanted_labels<'a>(lane: &Lane<'a>) -> Vec<WantedLabel<'a>> {
         .collect()
 }
 
-/// Returns the claim of a broadcast that has just been sent to one label and a wire at each acceptor.
-/// Whoever reads a page or picks a message needs all labels more than any wire, and gets `None`.
+/// Returns the claim of a broadcast that has just been sent to one label and a wire at each
+/// acceptor. Whoever reads a page or picks a message needs all labels more than any wire, and gets
+/// `None`.
 fn broadcast_ahead_of_other_labels<'a>(
     lane: &Lane<'a>,
     labels: &[WantedLabel<'a>],
@@ -118,8 +119,9 @@ fn broadcast_ahead_of_other_labels<'a>(
     Some(Claim::Broadcast(one_per_column.first()?.message.tree()?, one_per_column))
 }
 
-/// Returns the claims of each tree that has a label in `arrangement`, the most important tree first. If a
-/// tree doesn't fit as a whole, its trail or its heavy wires still may, so they ask first.
+/// Returns the claims of each tree that has a label in `arrangement`, the most important tree
+/// first. If a tree doesn't fit as a whole, its trail or its heavy wires still may, so they ask
+/// first.
 fn wire_claims<'a>(arrangement: &Arrangement<'a>) -> Vec<(WireRank, Vec<Claim<'a>>)> {
     let labeled =
         arrangement.spots().map(|spot| spot.message).sorted_by_key(WireRank::of).collect_vec();

@@ -52,7 +52,8 @@ impl<'a> Feet<'a> {
         Some(trees)
     }
 
-    /// Returns a tree that puts the label where its sender's column begins, or else where its hub does.
+    /// Returns a tree that puts the label where its sender's column begins, or else where its hub
+    /// does.
     fn label_without_trail(&self) -> Option<Tree> {
         let DeliveredLabel { message, width, area_in_column } = self.delivered?;
         if area_in_column.is_some() || !self.messages.contains(&(message, None)) {

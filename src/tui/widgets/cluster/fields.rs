@@ -127,8 +127,8 @@ impl<'a> StyledField<'a> {
             ProcessField::Log | ProcessField::Decisions => {
                 highlight_notation_as_chosen(text, style)
             }
-            // `⟨1, B → A⟩` is the point of phase 1. In reverse video, it would stand out less than the
-            // p2a messages below it.
+            // `⟨1, B → A⟩` is the point of phase 1. In reverse video, it would stand out less than
+            // the p2a messages below it.
             ProcessField::Proposals if text.contains('→') => {
                 highlight_notation(text, WARNING_FILL)
             }

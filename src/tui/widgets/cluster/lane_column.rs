@@ -168,8 +168,8 @@ impl LaneColumn {
         self.rows().into_iter().rev().take_while(is_empty).count() as u16
     }
 
-    /// Like [`Self::rows`], but labels first take the inner rows, then the one next to the box, which
-    /// is for arrowheads, and last the farthest, which are for buses.
+    /// Like [`Self::rows`], but labels first take the inner rows, then the one next to the box,
+    /// which is for arrowheads, and last the farthest, which are for buses.
     pub(super) fn rows_in_filling_order(self) -> Vec<Rect> {
         let mut rows = self.rows();
         // Only acceptors reply at once, so that requests and replies each need a bus.

@@ -1,5 +1,5 @@
-//! Draws the messages in the *lanes*, the gaps between the rows of boxes. A message is a *label* (its
-//! text) or a *dot*, and a label may have a *wire* (a line from its sender to its receiver).
+//! Draws the messages in the *lanes*, the gaps between the rows of boxes. A message is a *label*
+//! (its text) or a *dot*, and a label may have a *wire* (a line from its sender to its receiver).
 //!
 //! ```text
 //! ╰────────── Leader L0 ──────────╯                     the hub
@@ -82,8 +82,8 @@ fn draw_lane(lane: &Arrangement<'_>, buf: &mut Buffer, clicks: &mut ClickAreas) 
     }
 }
 
-/// Words the dots in `spot`. They start at its left end or, if a wall on the right holds them, end at
-/// its right end.
+/// Words the dots in `spot`. They start at its left end or, if a wall on the right holds them, end
+/// at its right end.
 fn place_dots<'a>(spot: &DotSpot<'a>, labels: &[LabelSpot<'_>]) -> (DotRow<'a>, Rect) {
     let DotSpot { dots, area } = spot;
     // "lost held" would read as one phrase.

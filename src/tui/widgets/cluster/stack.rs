@@ -200,8 +200,8 @@ fn side_by_side<'a>(
     Some(vec![spot(0)?, spot(1)?])
 }
 
-/// Returns the room for `dots` in the free row nearest the box: on the left or, if a wall on the right
-/// holds them, next to that. Beyond a bus, they would seem to wait at the hub.
+/// Returns the room for `dots` in the free row nearest the box: on the left or, if a wall on the
+/// right holds them, next to that. Beyond a bus, they would seem to wait at the hub.
 fn room_in_own_row(
     messages: &[LaneMessage<'_>],
     dots: &Dots<'_>,
@@ -243,10 +243,12 @@ fn one_dot_per_half<'a>(
 }
 
 impl Obstacles<'_> {
-    /// Returns the part of `row` in which `label` covers no other wire, and can touch its own `route`.
+    /// Returns the part of `row` in which `label` covers no other wire, and can touch its own
+    /// `route`.
     fn room_for(&self, label: WantedLabel<'_>, route: Option<Route>, row: Rect) -> Option<Rect> {
-        // Right beside a label, another message's wire would seem to be that label's. Only the dashed
-        // branch of a delivered reply can't be mistaken, unless the label's own bus has to cross it.
+        // Right beside a label, another message's wire would seem to be that label's. Only the
+        // dashed branch of a delivered reply can't be mistaken, unless the label's own bus has to
+        // cross it.
         let is_on_own_bus = route.is_some_and(|route| route.bus_y == row.y);
         let mut obstacles = Vec::from_iter(self.delivered.map(widen));
         for other in self.routes.iter().filter(|other| Some(**other) != route) {

@@ -150,7 +150,8 @@ impl StudentWork {
             .unwrap_or(&self.frames[index])
     }
 
-    /// Returns the [run](LessonFrame::run) of frame `index`. In a task, it includes the student's steps.
+    /// Returns the [run](LessonFrame::run) of frame `index`. In a task, it includes the student's
+    /// steps.
     pub(super) fn run_for_frame(&self, index: usize) -> &RunTree {
         self.attempts.get(&index).unwrap_or_else(|| &self.frame(index).run)
     }
