@@ -521,9 +521,11 @@ async function tapAction(page, action) {
   const words = text => text.replace("none", "0").replace("rejects", "to").match(/[\w.]+/g).join(" ")
   // A button says `p1b(0.1, 3 pvalues)` for a p1b whose list is too long for it.
   const abridged = target.replace(/\[.+\]/, list => `${list.split("), (").length} pvalues`)
+  // A late rejection says so instead of naming the ballot that it rejects.
+  const late = target.replace(/to [\d.]+/, "late")
   const buttons = page.locator("#messages button")
   const labels = await buttons.allInnerTexts()
-  const index = labels.findIndex(label => [target, abridged].some(text => words(label).includes(words(text))))
+  const index = labels.findIndex(label => [target, abridged, late].some(text => words(label).includes(words(text))))
   assert(index >= 0, `no button for "${action}" among ${labels.join(" | ")}`)
   await tapInSight(buttons.nth(index))
 }
@@ -542,6 +544,13 @@ for (const { fragment, ending } of builtInTasks()) {
     assert.deepEqual(await storedSolution(page), solution)
   })
 }
+
+test("phone: code keeps its indentation", async () => {
+  const page = await open("", PHONE)
+  await dropLesson(page, LESSON.replace("kind: Question", 'say: "```\nouter:\n    inner\n```", kind: Question'))
+  const left = async text => (await page.locator("#text span", { hasText: text }).boundingBox()).x
+  assert(await left("inner") > await left("outer"))
+})
 
 test("phone: a seventh and an eighth message are in sight too", async () => {
   const page = await open("#review/2", { ...PHONE, reducedMotion: "reduce" })
