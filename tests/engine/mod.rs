@@ -3,6 +3,7 @@
 pub(crate) mod checker;
 pub(crate) mod narration;
 mod protocol;
+mod rules;
 mod sim;
 mod syntax;
 pub(crate) mod timeline;
