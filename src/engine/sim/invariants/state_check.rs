@@ -425,7 +425,7 @@ fn first_pair_with_same_ballot(pvalues: impl Iterator<Item = PValue>) -> Option<
 fn contains_or_supersedes_vote(pvalues: &SharedSet<PValue>, vote: &PValue) -> bool {
     // Pvalues are sorted by slot, then by ballot.
     let highest = pvalues.range(PValue::range_for_slot(vote.slot)).next_back();
-    pvalues.contains(vote) || highest.is_some_and(|highest| highest.ballot >= vote.ballot)
+    highest.is_some_and(|highest| highest.ballot >= vote.ballot)
 }
 
 /// Narrows down what has to be rechecked after a step, so that the cost doesn't grow with the run.
