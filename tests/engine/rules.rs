@@ -2,7 +2,9 @@
 //! an injectable bug, of an invariant or of the verdict on progress.
 
 use itertools::Itertools;
-use paxoscope::engine::sim::{Clock, ProgressVerdict, Repair, TimingSettings, process_fields};
+use paxoscope::engine::sim::{
+    Clock, ProgressVerdict, Repair, TimingSettings, Violation, WaitForReply, process_fields,
+};
 
 use super::protocol::run::Run;
 
@@ -25,12 +27,29 @@ fn observe(run: &Run, clock: Option<&Clock>, subject: &str) -> String {
         "progress" => {
             format!("{:?}", ProgressVerdict::of(state, clock)).split(['(', ')']).take(2).join(" ")
         }
+        "has a structural blocker" => {
+            ProgressVerdict::of(state, clock).structural_blocker().is_some().to_string()
+        }
         "has a repair" => Repair::find(state, clock).is_some().to_string(),
         "elections without progress" => state.monitor.elections_without_progress().to_string(),
         "may finish a slot" => ProgressVerdict::may_finish_open_slot(state, clock).to_string(),
+        "decided" => {
+            let history = state.history();
+            let mut commands =
+                history.used_slots().flat_map(|slot| history.decided_commands_in_slot(slot));
+            format!("[{}]", commands.join(", "))
+        }
+        "cause of the wait" => format!("{:?}", WaitForReply::find(world).map(|wait| wait.cause)),
         "violated" => format!("{:?}", run.violated()),
+        "violated now" => format_invariants(&state.monitor.violations()),
+        "newly violated" => format_invariants(&state.monitor.new_violations()),
+        "first violated" => format!("{:?}", state.monitor.first_violated_invariant()),
         _ => panic!("unknown subject {subject:?}"),
     }
+}
+
+fn format_invariants(violations: &[Violation]) -> String {
+    format!("{:?}", violations.iter().map(Violation::invariant).collect_vec())
 }
 
 /// Plays `case`, and returns the first of its lines that fails.
@@ -40,11 +59,9 @@ fn check(case: &str) -> Result<(), String> {
     for line in case.lines().skip(1) {
         match line.split_once(": ").unwrap() {
             ("scenario", fields) => run = Run::new(fields),
-            ("loss", percent) => {
-                let settings = TimingSettings {
-                    loss_percent: percent.parse().unwrap(),
-                    ..TimingSettings::default()
-                };
+            ("clock", changes) => {
+                let changes = changes.split(' ').map(|text| text.parse().unwrap()).collect_vec();
+                let settings = TimingSettings::default().with(&changes);
                 clock = Some(Clock::new(settings, &run.state.world).unwrap());
             }
             ("do", actions) => {

@@ -219,4 +219,12 @@ mod tests {
         assert_eq!(append.perform(&mut app), OpResult::TooLong);
         assert_eq!(app["k"], value);
     }
+
+    #[test]
+    fn key_beyond_the_limit_is_not_stored() {
+        let mut app = KeyValueStore::new();
+        let put = Op::Put { key: "k".repeat(MAX_STORED_BYTES + 1), value: "v".into() };
+        assert_eq!(put.perform(&mut app), OpResult::TooLong);
+        assert!(app.is_empty());
+    }
 }

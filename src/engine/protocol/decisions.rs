@@ -46,6 +46,10 @@ impl Hash for Decisions {
 
 #[cfg(test)]
 mod tests {
+    use std::hash::BuildHasher;
+
+    use foldhash::quality::FixedState;
+
     use super::*;
 
     #[test]
@@ -61,5 +65,16 @@ mod tests {
         decisions.insert(Slot(2), b);
         assert_eq!(decisions.first_slot_of(a), Some(Slot(5)));
         assert_eq!(decisions.first_slot_of(b), Some(Slot(2)));
+    }
+
+    /// The model checker stores only the hash of a state, and would skip one of the two.
+    #[test]
+    fn different_decisions_have_different_hashes() {
+        let [with_a, with_b] = [0, 1].map(|index| {
+            let mut decisions = Decisions::default();
+            decisions.insert(Slot(1), CommandId::with_default_name(index));
+            FixedState::default().hash_one(decisions)
+        });
+        assert_ne!(with_a, with_b);
     }
 }

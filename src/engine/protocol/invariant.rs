@@ -97,3 +97,15 @@ impl fmt::Display for Invariant {
         f.write_str(&self.name().replace('_', " "))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paper_has_labels_only_for_its_own_invariants() {
+        let labels: Vec<_> =
+            Invariant::ALL.into_iter().filter_map(Invariant::label_in_paper).collect();
+        assert_eq!(labels.join(" "), "R1 R2 R3 R4 R5 A1 A2 A3 A4 A5 C1 C2");
+    }
+}

@@ -241,3 +241,15 @@ impl Message {
         matches!(self, Self::Adopted { .. } | Self::Preempted { .. })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::protocol::LeaderId;
+
+    #[test]
+    fn preempted_is_no_rejection_although_it_carries_a_rivals_ballot() {
+        let ballot = Some(Ballot::initial(LeaderId(1)));
+        assert!(!Message::Preempted { ballot }.is_rejection());
+    }
+}

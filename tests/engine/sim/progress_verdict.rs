@@ -210,6 +210,13 @@ fn one_election_for_each_leader_is_not_yet_a_duel() {
 }
 
 #[test]
+fn duel_is_over_the_first_slot_that_either_leader_has_open() {
+    let mut run = Run::new("options: (on_preempted: rescout)");
+    run.apply("propose L0 2 A; propose L1 1 B; elect L0; elect L1; elect L0");
+    assert_eq!(ProgressVerdict::of(&run.state, None), ProgressVerdict::Duel(3, Slot(1)));
+}
+
+#[test]
 fn active_leader_that_may_be_preempted_needs_a_phase_1_quorum() {
     let mut run = Run::new("options: (phase1_quorum: 3, phase2_quorum: 1)");
     run.apply("elect L0; deliver all; elect L1; deliver L1>A0; crash L1; crash A2");

@@ -134,19 +134,53 @@ impl IncorrectStep {
     }
 }
 
+/// Lets `tamper` make an incorrect step from `state`, and returns the violations that begin with it.
+fn violations_after(state: &State, tamper: impl FnOnce(&mut IncorrectStep)) -> Vec<Violation> {
+    let mut step = IncorrectStep { after: state.world.clone(), events: Vec::new() };
+    tamper(&mut step);
+    let mut monitor = Monitor::clone(&state.monitor);
+    monitor.record_and_check_step(&state.world, &Action::Wait, &step.events, &step.after);
+    monitor.new_violations()
+}
+
 #[test]
 fn every_invariant_fires_in_the_step_that_breaks_it() {
     let state = correct_state();
     assert!(state.monitor.ever_violated_invariants().is_empty());
     for invariant in Invariant::ALL {
-        let mut step = IncorrectStep { after: state.world.clone(), events: Vec::new() };
-        step.violate(invariant);
-        let mut monitor = Monitor::clone(&state.monitor);
-        monitor.record_and_check_step(&state.world, &Action::Wait, &step.events, &step.after);
-        let violations = monitor.new_violations();
+        let violations = violations_after(&state, |step| step.violate(invariant));
         assert!(
             violations.iter().map(Violation::invariant).any(|found| found == invariant),
             "{invariant} is not among {violations:?}"
         );
     }
+}
+
+#[test]
+fn wrong_application_state_breaks_r3_even_if_the_log_is_right() {
+    let violations = violations_after(&correct_state(), |step| {
+        step.after.replicas[0].state_mut().app.clear();
+    });
+    assert!(matches!(violations[..], [Violation::WrongLog { .. }]), "{violations:?}");
+}
+
+#[test]
+fn violation_of_the_window_names_the_slot_that_was_used() {
+    let violations =
+        violations_after(&correct_state(), |step| step.violate(Invariant::WithinWindow));
+    let (replica, slot, slot_out) = (ReplicaId(0), Slot(7), Slot(2));
+    assert_eq!(violations, [Violation::OutsideWindow { replica, slot, slot_out }]);
+}
+
+#[test]
+fn unsafe_proposal_names_both_ballots() {
+    let violations =
+        violations_after(&correct_state(), |step| step.violate(Invariant::ProposalsAreSafe));
+    let seqnums = violations.iter().find_map(|violation| match violation {
+        Violation::UnsafeProposal { lower, higher } => {
+            Some([lower, higher].map(|pvalue| pvalue.ballot.seqnum))
+        }
+        _ => None,
+    });
+    assert_eq!(seqnums, Some([0, 1]));
 }
