@@ -175,10 +175,7 @@ impl InputError {
 }
 
 fn describe_command(command: &AppCommand) -> String {
-    let describe = |binding: &KeyBinding| match binding.key {
-        Key::Up | Key::Down | Key::Left | Key::Right => "That arrow key".to_owned(),
-        _ => format!("[{}] {}", binding.key_text(), binding.label),
-    };
+    let describe = |binding: &KeyBinding| format!("[{}] {}", binding.key_text(), binding.label);
     command.binding().map_or_else(|| "That".to_owned(), describe)
 }
 
