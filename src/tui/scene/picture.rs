@@ -16,9 +16,10 @@
 //! - The *anchor* of a message is the process beside whose box it is drawn.
 //! - The *subject* is the message that the picture is about, usually the one just delivered.
 //! - A *held* message is in flight but can't be delivered: its link is cut or its receiver is down.
-//! - A *crowd* is the messages that wait at an acceptor, when there are too many to read, or some
-//!   are left over from another ballot or phase. Free play spells out one ballot and phase, and
-//!   *folds* the rest into dots. They unfold while the user picks the messages to deliver by hand.
+//! - A *crowd* is the messages that wait at an acceptor, when there are too many to read, some are
+//!   left over from another ballot or phase, or they include both a request and a reply. Free play
+//!   spells out one ballot and phase, and *folds* the rest into dots. They unfold while the user
+//!   picks the messages to deliver by hand.
 
 use std::fmt;
 use std::time::Duration;

@@ -84,7 +84,7 @@ impl Takeover {
 }
 
 /// If `step` is a takeover of several slots, returns the details that its narration omits:
-/// `Slots 1 and 3 are free. In slot 4, B (1.1) beats C (0.0).`
+/// `Slots 1 and 3 look free. In slot 4, B (1.1) beats C (0.0).`
 ///
 /// The note may also list the forced proposals that the narration doesn't mention. They come last:
 /// the screen may cut off the end of the note, and it shows the leader's `proposals` anyway.

@@ -1,5 +1,5 @@
-//! Draws the messages next to one process's box when there is no room for their labels (their
-//! text). Each message is then a *dot* in the color of its ballot:
+//! Draws the messages next to one process's box when they are folded, or there is no room for
+//! their labels (their text). Each message is then a *dot* in the color of its ballot:
 //!
 //! ```text
 //! 2● 5●       waiting, each after the digit key that delivers it

@@ -152,7 +152,7 @@ impl<'a> TimedRunMetrics<'a> {
         Line::from(first_fitting_text([with_load, latency], width))
     }
 
-    /// Returns the measurements for the time that the plot covers, most important first.
+    /// Returns the measurements over the last [`PLOTTED_DURATION`], most important first.
     fn measurement_rows(&self) -> Vec<(&'static str, Span<'static>)> {
         let row = |measurement: Measurement| {
             let mut value = Span::raw(measurement.to_string());

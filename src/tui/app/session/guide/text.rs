@@ -19,7 +19,7 @@ pub struct TextPanel {
     /// Why an answer is right or wrong, why a move was a mistake, or a hint, in Markdown. It goes
     /// below the text and the banner with the `grade`. It is empty if there is nothing to explain.
     pub explanation: String,
-    /// The text, in the Markdown subset of lessons.
+    /// The text, in Markdown.
     pub markdown: String,
     /// The numbered choices.
     pub choices: Vec<ChoiceRow>,
