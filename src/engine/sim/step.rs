@@ -155,7 +155,7 @@ impl Step {
 
     /// Returns `true` if a leader ignores a `p1b` or a `p2b` because its scout or commander has
     /// exited. An injected bug may make it count such a reply instead.
-    pub fn ignores_late_reply(&self) -> bool {
+    pub(crate) fn ignores_late_reply(&self) -> bool {
         self.handler_branches().any(|branch| {
             matches!(
                 branch,

@@ -44,7 +44,7 @@ pub(super) struct Foot {
     pub(super) leeway: Rect,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy)]
 pub(super) enum Shape {
     /// It splits into several fans if another tree of its hub has a foot between its own.
     MaySplit,

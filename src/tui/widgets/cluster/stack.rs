@@ -92,9 +92,8 @@ impl<'a> Stack<'a> {
         obstacles: &Obstacles<'_>,
         is_lane_quiet: bool,
     ) -> Option<Self> {
-        let has_label = |message: &LaneMessage<'_>| {
-            labels.iter().any(|(label, _)| label.message.age_rank == message.age_rank)
-        };
+        let has_label =
+            |message: &LaneMessage<'_>| labels.iter().any(|(label, _)| label.message == *message);
         let unlabeled = messages.iter().filter(|message| !has_label(message));
         let dots = Dots::new(unlabeled.map(|message| message.label).collect());
         if dots.is_empty() {
