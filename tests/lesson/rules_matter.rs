@@ -142,9 +142,8 @@ fn acceptor_recovers_only_what_is_in_stable_storage() {
 /// but ignoring the reported pvalues has the same effect on the proposal.
 #[test]
 fn phase_1_of_a_new_configuration_finds_a_chosen_command() {
-    let errors =
-        errors_after_change("reconfiguration", "Try to get Eve chosen too", "bugs +ignore_pvalues");
-    assert!(errors.contains("but it is [(5, Eve)]"), "{errors}");
+    let title = "Try to get Eve chosen too";
+    assert_changes_outcome("reconfiguration", title, "bugs +ignore_pvalues", "[(5, Eve)]");
 }
 
 #[test]

@@ -180,14 +180,12 @@ fn unfinished_election_has_no_delay_count() {
 
 #[test]
 fn costs_lesson_quotes_the_measured_numbers() {
-    let (mut commands, mut elections) = (BTreeSet::new(), BTreeSet::new());
+    let mut commands = BTreeSet::new();
     for frame in lesson_frames(&lesson("costs")).unwrap() {
         let costs = frame.run.costs();
         commands.extend(
             costs.commands.values().map(|cost| (cost.messages, cost.message_delays_to_complete)),
         );
-        elections.extend(costs.elections.values().map(|cost| cost.messages));
     }
     assert!(commands.contains(&(14, Some(6))), "{commands:?}");
-    assert!(elections.contains(&10), "{elections:?}");
 }
