@@ -3,8 +3,10 @@
 
 use itertools::Itertools;
 use paxoscope::engine::sim::{
-    Clock, ProgressVerdict, Repair, TimingSettings, Violation, WaitForReply, process_fields,
+    Clock, ProgressVerdict, Repair, TimingSettings, Violation, WaitCause, WaitForReply,
+    process_fields,
 };
+use paxoscope::engine::syntax::format_action;
 
 use super::protocol::run::Run;
 
@@ -16,17 +18,18 @@ fn observe(run: &Run, clock: Option<&Clock>, subject: &str) -> String {
         let (_, value) = fields.iter().find(|(field, _)| field.name() == name).unwrap();
         return value.to_string();
     }
-    if subject.contains('>') {
-        let on_link = world
-            .network()
-            .all_copies()
-            .filter(|sent| format!("{}>{}", sent.from, sent.to) == subject);
+    if let Some((from, to)) = subject.split_once('>') {
+        let [from, to] = [from, to].map(|name| name.parse().unwrap());
+        assert!(world.cluster().contains(from) && world.cluster().contains(to), "{subject}");
+        let on_link =
+            world.network().all_copies().filter(|sent| sent.from == from && sent.to == to);
         return format!("[{}]", on_link.map(|sent| sent.message.kind().name()).sorted().join(", "));
     }
     match subject {
         "progress" => {
             format!("{:?}", ProgressVerdict::of(state, clock)).split(['(', ')']).take(2).join(" ")
         }
+        "is stuck" => ProgressVerdict::of(state, clock).is_stuck().to_string(),
         "has a structural blocker" => {
             ProgressVerdict::of(state, clock).structural_blocker().is_some().to_string()
         }
@@ -39,7 +42,10 @@ fn observe(run: &Run, clock: Option<&Clock>, subject: &str) -> String {
                 history.used_slots().flat_map(|slot| history.decided_commands_in_slot(slot));
             format!("[{}]", commands.join(", "))
         }
-        "cause of the wait" => format!("{:?}", WaitForReply::find(world).map(|wait| wait.cause)),
+        "next resend" => match WaitForReply::find(world).map(|wait| wait.cause) {
+            Some(WaitCause::LateOrLost(resend)) => format_action(&resend, world),
+            _ => "none".to_owned(),
+        },
         "violated" => format!("{:?}", run.violated()),
         "violated now" => format_invariants(&state.monitor.violations()),
         "newly violated" => format_invariants(&state.monitor.new_violations()),
@@ -52,11 +58,13 @@ fn format_invariants(violations: &[Violation]) -> String {
     format!("{:?}", violations.iter().map(Violation::invariant).collect_vec())
 }
 
-/// Plays `case`, and returns the first of its lines that fails.
-fn check(case: &str) -> Result<(), String> {
+/// Plays the `lines` of a case, and returns the first that fails.
+fn check(lines: &[&str]) -> Result<(), String> {
     let mut run = Run::new("");
     let mut clock = None;
-    for line in case.lines().skip(1) {
+    let mut ends_with_expectation = false;
+    for line in lines {
+        ends_with_expectation = false;
         match line.split_once(": ").unwrap() {
             ("scenario", fields) => run = Run::new(fields),
             ("clock", changes) => {
@@ -74,8 +82,12 @@ fn check(case: &str) -> Result<(), String> {
                 if actual != expected {
                     return Err(format!("{subject} is {actual}, not {expected}"));
                 }
+                ends_with_expectation = true;
             }
         }
+    }
+    if !ends_with_expectation {
+        return Err("the case must end with an expectation".to_owned());
     }
     Ok(())
 }
@@ -83,10 +95,16 @@ fn check(case: &str) -> Result<(), String> {
 #[test]
 fn every_rule_case_holds() {
     let table = std::fs::read_to_string("tests/engine/rule_cases.txt").unwrap();
-    let cases = table.split("\n\n").filter(|block| !block.starts_with('#')).collect_vec();
+    let lines = table.lines().filter(|line| !line.starts_with('#')).collect_vec();
+    let cases = lines.split(|line| line.is_empty()).filter_map(<[_]>::split_first).collect_vec();
     assert!(!cases.is_empty());
-    let describe_failure =
-        |case: &&str| Some(format!("{}\n  {}", case.lines().next()?, check(case).err()?));
-    let failures = cases.iter().filter_map(describe_failure).join("\n");
-    assert!(failures.is_empty(), "{failures}");
+    let mut failures = Vec::new();
+    for (name, lines) in cases {
+        // A mistyped line panics, and the report should still name its case.
+        let outcome = std::panic::catch_unwind(|| check(lines));
+        if let Err(error) = outcome.unwrap_or_else(|_| Err("it panicked".to_owned())) {
+            failures.push(format!("{name}\n  {error}"));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
