@@ -41,8 +41,9 @@ pub enum NewCommandBlocker {
     DefersToBlockedLeader(LeaderId, LeaderId, Box<Self>),
     /// These leaders may keep preempting each other.
     CompetingLeaders(LeaderId, LeaderId),
-    /// A rule that progress needs is turned off, either by a bug or by the option
-    /// `lower_p2b: exit`, with which a commander gives up on seeing a lower ballot in a `p2b`.
+    /// A rule that progress needs is turned off: by a bug, by a field that is missing from stable
+    /// storage, or by the option `lower_p2b: exit`, with which a commander gives up on seeing a
+    /// lower ballot in a `p2b`.
     LivenessRuleDisabled,
 }
 
@@ -210,6 +211,11 @@ fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlock
     }
     if !world.cluster().clients().any(|client| world.can_exchange_messages(client, replica.id)) {
         return Err(NewCommandBlocker::NoClient(replica.id));
+    }
+    // The replica has lost `slot_out` in a crash, but kept `decisions`. It performs them only when
+    // another decision arrives, and until then they may fill its window.
+    if replica.decisions.contains_key(&replica.slot_out) {
+        return Err(NewCommandBlocker::LivenessRuleDisabled);
     }
     Ok(())
 }

@@ -37,7 +37,7 @@ pub enum ProgressVerdict {
     CanDecide,
     /// Leaders have taken turns to start this many elections, and this slot is still undecided.
     Duel(usize, Slot),
-    /// Whether the command is decided depends on a race.
+    /// Neither outcome is certain, usually because it depends on a race.
     AtRisk(NewCommandBlocker),
     /// The command won't be decided as things stand. A [`Repair`] may help.
     Stuck(NewCommandBlocker),
@@ -62,7 +62,7 @@ impl ProgressVerdict {
     }
 
     /// Returns `true` if a leader may still decide a slot for which a process holds a proposal or a
-    /// vote. That can happen even in a cluster that is stuck.
+    /// vote, without a new command. That can happen even in a cluster that is stuck.
     pub fn may_finish_open_slot(state: &State, clock: Option<&Clock>) -> bool {
         PossibleFutures::new(state, clock).may_finish_open_slot()
     }
