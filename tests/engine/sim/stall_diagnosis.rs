@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use paxoscope::engine::narration::{timed_stall_reason, untimed_stall_reason};
 use paxoscope::engine::protocol::{
-    LeaderId, OnDuplicateRequest, OnLowerP2b, ProcessId, QuorumTally,
+    CommandId, LeaderId, OnDuplicateRequest, OnLowerP2b, ProcessId, QuorumTally,
 };
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
@@ -215,6 +215,22 @@ fn has_request_gotten_through(world: &World, wait: &WaitForReply) -> bool {
     })
 }
 
+/// Returns the commands that leaders other than `waiter` are trying to get decided: the proposals
+/// of those that are active or in an election.
+fn proposals_of_rivals(world: &World, waiter: ProcessId) -> BTreeSet<CommandId> {
+    world
+        .leaders()
+        .iter()
+        .filter(|leader| leader.up && waiter != leader.state.id.into())
+        .filter(|leader| leader.state.active || !leader.state.scouts.is_empty())
+        .flat_map(|leader| leader.state.proposals.values().copied())
+        .collect()
+}
+
+fn answered_commands(world: &World) -> BTreeSet<CommandId> {
+    world.clients().iter().flat_map(|client| client.state.responses.keys().copied()).collect()
+}
+
 /// Injects faults and leaves them in place. Returns the kind of diagnosis if service stops.
 fn check_timed_run(seed: u64) -> Option<&'static str> {
     let mut rng = Rng::new(seed);
@@ -257,14 +273,16 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
         assert!(run.clock().measure(recent).elections > 2, "seed {seed}");
         return Some("duel");
     }
-    let (before, kind) =
-        (response_count(world), wait.needs_intervention().then(|| check_lasting(world, &wait)));
+    let kind = wait.needs_intervention().then(|| check_lasting(world, &wait));
+    let answered_before = answered_commands(world);
     check_awaited(world, &wait);
     let known_commands: BTreeSet<_> = world.context().command_ids().collect();
     let is_request_through = has_request_gotten_through(world, &wait);
+    let rival_proposals = proposals_of_rivals(world, wait.waiter);
     // After a lasting wait, service must not resume. After any other wait it must, unless the
     // continued stall has an explanation.
     run.run_until_just_before(now + Duration::from_secs(40)).unwrap();
+    let newly_answered = &answered_commands(&run.state().world) - &answered_before;
     let has_resumed = match (kind, wait.waiter, wait.awaited) {
         // A client that can't send may still get the response to an older command, or to one that
         // got through before its link was cut. But it gets none to a later command.
@@ -274,7 +292,9 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
                 !known_commands.contains(&other) || other == command && !is_request_through
             })
         }
-        _ => response_count(&run.state().world) > before,
+        // While one leader waits in vain, a rival may still finish the slots that it already has.
+        (Some(_), ProcessId::Leader(_), _) => !newly_answered.is_subset(&rival_proposals),
+        _ => !newly_answered.is_empty(),
     };
     let later = run.clock().diagnose_stall(&run.state().world, now + Duration::from_secs(40));
     let is_explained = later.is_some_and(|wait| wait.needs_intervention())
@@ -340,6 +360,8 @@ fn timed_run_that_stays_stuck_gets_a_true_diagnosis() {
     check_diagnoses(crate::full_case_count(25), check_timed_run);
     // A request gets through before its link is cut, and a long duel then delays the response.
     assert_eq!(check_timed_run(3_121_000_199), Some("response"));
+    // L0 can't reach a quorum. L1 and L2 hear from no replica, but finish a slot after a long duel.
+    assert_eq!(check_timed_run(99_781_000_222), Some("promises"));
 }
 
 #[test]
