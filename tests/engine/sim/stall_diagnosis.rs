@@ -215,14 +215,13 @@ fn has_request_gotten_through(world: &World, wait: &WaitForReply) -> bool {
     })
 }
 
-/// Returns the commands that leaders other than `waiter` are trying to get decided: the proposals
-/// of those that are active or in an election.
+/// Returns the commands in the `proposals` of the active or campaigning leaders other than `waiter`.
 fn proposals_of_rivals(world: &World, waiter: ProcessId) -> BTreeSet<CommandId> {
     world
         .leaders()
         .iter()
         .filter(|leader| leader.up && waiter != leader.state.id.into())
-        .filter(|leader| leader.state.active || !leader.state.scouts.is_empty())
+        .filter(|leader| leader.state.is_active_or_campaigning())
         .flat_map(|leader| leader.state.proposals.values().copied())
         .collect()
 }
@@ -279,8 +278,8 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let known_commands: BTreeSet<_> = world.context().command_ids().collect();
     let is_request_through = has_request_gotten_through(world, &wait);
     let rival_proposals = proposals_of_rivals(world, wait.waiter);
-    // After a lasting wait, service must not resume. After any other wait it must, unless the
-    // continued stall has an explanation.
+    // After a lasting wait, service must not resume, though some older commands may be answered.
+    // After any other wait it must resume, unless the continued stall has an explanation.
     run.run_until_just_before(now + Duration::from_secs(40)).unwrap();
     let newly_answered = &answered_commands(&run.state().world) - &answered_before;
     let has_resumed = match (kind, wait.waiter, wait.awaited) {
@@ -293,7 +292,10 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
             })
         }
         // While one leader waits in vain, a rival may still finish the slots that it already has.
-        (Some(_), ProcessId::Leader(_), _) => !newly_answered.is_subset(&rival_proposals),
+        (Some(_), ProcessId::Leader(_), _) if !newly_answered.is_empty() => {
+            check_lasting(&run.state().world, &wait);
+            !newly_answered.is_subset(&rival_proposals)
+        }
         _ => !newly_answered.is_empty(),
     };
     let later = run.clock().diagnose_stall(&run.state().world, now + Duration::from_secs(40));
