@@ -197,13 +197,18 @@ fn prominence(
 /// [in focus](phase_in_focus), or both a request and a reply, or any at all if the run
 /// `has_too_many_messages`.
 ///
-/// The messages just sent are *narrated*, and don't fold. So is the next one, unless
-/// [a broadcast upstages it](has_milestone_caused_broadcast). An acceptor without a narrated message
-/// keeps one label in focus or, without a focus, its only label.
+/// The messages that the last step sent are *narrated*, and never fold. The next message is narrated
+/// too, with two exceptions. It is not narrated if [a milestone has just caused a
+/// broadcast](has_milestone_caused_broadcast). It is also not narrated if it is a late rejection,
+/// because the leader will ignore it, and it would hide the broadcast that the leader is waiting for.
+///
+/// An acceptor without a narrated message keeps the label of one message that is in focus. If there
+/// is no focus, it keeps a label only if it has a single message.
 fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many_messages: bool) {
     let narrates_next = !has_milestone_caused_broadcast(messages, story);
-    let is_narrated =
-        |message: &MessageView<'_>| message.is_just_sent || message.is_next && narrates_next;
+    let is_narrated = |message: &MessageView<'_>| {
+        message.is_just_sent || message.is_next && narrates_next && !message.is_late_rejection()
+    };
     let focus = phase_in_focus(messages, story, is_narrated);
     let is_leftover =
         |message: &MessageView<'_>| focus.is_some() && ballot_and_phase(message.envelope) != focus;

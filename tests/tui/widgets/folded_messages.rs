@@ -258,3 +258,15 @@ fn next_message_says_so_even_if_a_new_broadcast_has_folded_it() {
     tui.resize(100, 30).press("D").repeat("space", 22).shows("5● next");
     tui.repeat("space", 6).shows("4● p1a next");
 }
+
+#[test]
+fn late_rejections_in_a_duel_do_not_hide_the_live_broadcast() {
+    let mut tui = sandbox();
+    tui.press("> D > > >");
+    let broadcast = tui.run_tree().last_step().unwrap().sent_messages().cloned().collect_vec();
+    assert_eq!(broadcast.len(), 3);
+    for _ in 0..2 {
+        let screen = DrawnScreen::of(tui.press("space").shows(" late").shows(" next"));
+        assert!(broadcast.iter().all(|sent| screen.message_label(sent).is_some()), "{screen}");
+    }
+}
