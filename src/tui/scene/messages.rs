@@ -175,16 +175,16 @@ fn prominence(
         }
         _ if is_highlighted => Prominence::Highlighted,
         _ if message.is_next => Prominence::Next,
-        MessageState::JustDelivered if !story.is_interactive || story.is_at_milestone() => {
+        MessageState::JustDelivered if !story.mode.is_interactive() || story.is_at_milestone() => {
             Prominence::ImportantDelivery
         }
         MessageState::JustDelivered if story.is_choosing_messages => Prominence::DeliveredByUser,
         MessageState::JustDelivered | MessageState::JustLost => Prominence::Recent,
-        MessageState::LinkCut | MessageState::ReceiverDown if story.is_interactive => {
+        MessageState::LinkCut | MessageState::ReceiverDown if story.mode.is_interactive() => {
             Prominence::Folded
         }
         // `Recent` would let this message, which has no digit, displace a label that has one.
-        _ if message.is_just_sent && message.digit.is_none() && story.is_interactive => {
+        _ if message.is_just_sent && message.digit.is_none() && story.mode.is_interactive() => {
             Prominence::Waiting
         }
         _ if message.is_just_sent => Prominence::Recent,

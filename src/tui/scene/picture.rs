@@ -55,9 +55,8 @@ pub struct ClusterPicture<'a> {
     pub motion: Option<Motion<'a>>,
     /// Whether the user is picking a node or a message.
     pub has_selection: bool,
-    /// Whether no lesson's page or task limits the steps, as in the sandbox. Messages may then
-    /// appear anywhere, and need room everywhere.
-    pub is_free_play: bool,
+    /// Whether the picture belongs to a page, a task or free play.
+    pub mode: PictureMode,
     /// Whether the page has a question or a task, whose reader has to see what the messages say.
     pub is_on_exercise_page: bool,
     /// Whether each row of boxes says what its role is for, as in a new sandbox.
@@ -68,20 +67,42 @@ pub struct ClusterPicture<'a> {
     /// Every picture that the same page of a lesson shows. The layout makes room for all of them,
     /// so that no box moves from step to step. Empty in the sandbox.
     pub pictures_of_all_page_steps: Vec<Self>,
-    /// Whether the user picks the steps, as in the sandbox or a task.
-    pub is_interactive: bool,
     /// Whether crowds fold, as they do in free play unless the user is picking the messages.
     pub folds_crowds: bool,
     /// Whether steps come so fast that wires would flicker.
     pub(super) is_timed_autoplay: bool,
 }
 
-impl ClusterPicture<'_> {
-    /// Returns `true` while a student works on a task.
-    pub const fn is_in_task(&self) -> bool {
-        self.is_interactive && !self.is_free_play
+/// Who chooses the steps of the run that a picture shows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum PictureMode {
+    /// The steps are fixed, as on a lesson's page or in an exported figure.
+    #[default]
+    Scripted,
+    /// A student chooses among the steps that a task allows.
+    Task,
+    /// The user may take any step, as in the sandbox. Messages can then appear in any lane.
+    FreePlay,
+}
+
+impl PictureMode {
+    /// Returns `true` if the user chooses the steps.
+    pub const fn is_interactive(self) -> bool {
+        matches!(self, Self::Task | Self::FreePlay)
     }
 
+    /// Returns `true` while a student works on a task.
+    pub const fn is_task(self) -> bool {
+        matches!(self, Self::Task)
+    }
+
+    /// Returns `true` if no page or task limits the steps.
+    pub const fn is_free_play(self) -> bool {
+        matches!(self, Self::FreePlay)
+    }
+}
+
+impl ClusterPicture<'_> {
     /// Returns `true` if several messages share one label.
     pub fn has_shared_label(&self) -> bool {
         self.messages.iter().any(|message| !message.has_own_label())

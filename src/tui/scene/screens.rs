@@ -231,17 +231,17 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         sides: side_views(input, story),
         cut_links: world.partition().map(ToString::to_string),
         messages: message_views(input, story),
-        shows_digits: input.is_selecting_message() || story.is_interactive && !input.is_playing,
+        shows_digits: input.is_selecting_message()
+            || story.mode.is_interactive() && !input.is_playing,
         motion: input.motion,
         has_selection: input.selection.is_some(),
         is_on_exercise_page: false,
-        explains_roles: story.is_free_play
+        explains_roles: story.mode.is_free_play()
             && matches!(input.screen, ScreenKind::FreePlay(None))
             && input.run.step_number() == 0,
-        is_free_play: story.is_free_play,
+        mode: story.mode,
         shows_details: view.shows_concept(HideableConcept::SandboxDetails),
         pictures_of_all_page_steps: Vec::new(),
-        is_interactive: story.is_interactive,
         folds_crowds: story.folds_crowds,
         is_timed_autoplay: input.is_timed_autoplay(),
     }

@@ -8,7 +8,7 @@
 use itertools::{Itertools, chain};
 
 use super::input::{SceneInput, ScreenKind};
-use super::picture::Rejection;
+use super::picture::{PictureMode, Rejection};
 use super::queries::{just_sent_messages, last_step_if_reported, shown_delivery};
 use super::run_view::is_displayed;
 use crate::engine::narration::Milestone;
@@ -32,11 +32,9 @@ pub(super) struct Story<'a> {
     pub(super) lost: Vec<&'a Envelope>,
     /// Whether the messages just sent are one broadcast, which a page highlights as a whole.
     pub(super) is_broadcast: bool,
-    /// Whether the user picks the steps, as in the sandbox or a task.
-    pub(super) is_interactive: bool,
-    /// Whether the run is in free play, and not following a lesson's page or task.
-    pub(super) is_free_play: bool,
-    /// Whether the user also picks each message, and so has to read all their labels.
+    /// Who chooses the steps.
+    pub(super) mode: PictureMode,
+    /// Whether the user picks each message by hand, and so has to read all their labels.
     pub(super) is_choosing_messages: bool,
     /// Whether the labels of a crowd fold into dots.
     pub(super) folds_crowds: bool,
@@ -70,17 +68,18 @@ pub(super) enum Highlight {
 impl<'a> Story<'a> {
     pub(super) fn of(input: &SceneInput<'a>) -> Self {
         match input.screen {
-            ScreenKind::FreePlay(_) => Self::interactive(input, input.is_choosing_messages),
-            ScreenKind::Task { .. } => Self::interactive(input, true),
+            ScreenKind::FreePlay(_) => Self::interactive(input, PictureMode::FreePlay),
+            ScreenKind::Task { .. } => Self::interactive(input, PictureMode::Task),
             ScreenKind::Page(frame) => Self::page(input, frame),
         }
     }
 
-    fn interactive(input: &SceneInput<'a>, is_choosing_messages: bool) -> Self {
+    fn interactive(input: &SceneInput<'a>, mode: PictureMode) -> Self {
         // During autoplay in timed mode, steps come so fast that highlighting them would flicker.
         let step = last_step_if_reported(input).filter(|_| !input.is_timed_autoplay());
         let next = input.next_message().filter(|_| !input.is_timed_autoplay());
-        let is_choosing_messages = is_choosing_messages || input.is_selecting_message();
+        let is_choosing_messages =
+            mode.is_task() || input.is_choosing_messages || input.is_selecting_message();
         Self {
             step,
             subject: if input.is_animating_delivery() {
@@ -91,8 +90,7 @@ impl<'a> Story<'a> {
             next,
             lost: lost_messages(input, 1),
             is_broadcast: is_broadcast(input),
-            is_interactive: true,
-            is_free_play: matches!(input.screen, ScreenKind::FreePlay(_)),
+            mode,
             is_choosing_messages,
             // Timed autoplay marks no message as next or just sent, so nearly all labels would fold.
             folds_crowds: !is_choosing_messages && !input.is_timed_autoplay(),
@@ -147,7 +145,7 @@ impl<'a> Story<'a> {
     pub(super) fn for_figure(&self, is_question: bool) -> Self {
         Self {
             subject: self.subject,
-            next: self.next.filter(|_| !self.is_interactive),
+            next: self.next.filter(|_| !self.mode.is_interactive()),
             is_broadcast: self.is_broadcast,
             marks_rejections_and_quorums: !is_question,
             marks_outdated_leaders: !is_question,
@@ -170,8 +168,10 @@ impl<'a> Story<'a> {
         };
         match self.subject {
             Some(Subject::Delivered(reply)) if is_red(reply) => Highlight::Subject,
-            Some(_) if self.is_free_play && self.is_at_milestone() => Highlight::MilestoneSubject,
-            _ if self.is_interactive => Highlight::Next,
+            Some(_) if self.mode.is_free_play() && self.is_at_milestone() => {
+                Highlight::MilestoneSubject
+            }
+            _ if self.mode.is_interactive() => Highlight::Next,
             Some(Subject::InFlight(_)) => Highlight::Subject,
             _ if self.is_broadcast => Highlight::Broadcast,
             _ => Highlight::Next,

@@ -28,7 +28,7 @@ impl ClusterPicture<'_> {
         let is_only_message_in_flight =
             || self.messages.iter().filter(|message| message.is_in_flight()).count() == 1;
         let is_highlighted_by_page =
-            !self.is_interactive && message.prominence == Prominence::Highlighted;
+            !self.mode.is_interactive() && message.prominence == Prominence::Highlighted;
         match message.state {
             // "rejects 0.1 delivered" would sound like both a failure and a success.
             MessageState::JustDelivered if !message.is_rejection() => Some("delivered"),

@@ -79,7 +79,7 @@ impl<'l, 'a> Granted<'l, 'a> {
 
     /// Grants each of the `claims` that still fits.
     fn claim(&mut self, labels: WaitingLabels, claims: impl IntoIterator<Item = Claim<'a>>) {
-        let may_move = labels == WaitingLabels::MayMove || !self.lane.picture.is_free_play;
+        let may_move = labels == WaitingLabels::MayMove || !self.lane.picture.mode.is_free_play();
         for claim in claims {
             let contents = claim.added_to(self.contents.clone());
             if let Some(arrangement) = Arrangement::new(self.lane, &contents)

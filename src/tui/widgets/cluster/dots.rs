@@ -164,7 +164,7 @@ impl<'a> DotRow<'a> {
             if index > 0 {
                 self.push_text(" ");
             }
-            let style = if group[0].picture.is_in_task() { KEYCAP } else { PLAIN };
+            let style = if group[0].picture.mode.is_task() { KEYCAP } else { PLAIN };
             self.pieces.extend(
                 group[0].digit().map(|digit| (Span::styled(digit.to_string(), style), None)),
             );

@@ -318,7 +318,7 @@ impl MessageLabel<'_> {
     fn styled_line(self, text: String, tag: String) -> Line<'static> {
         let digit = self.digit_text();
         let (keycap, text) = match text.strip_prefix(&digit) {
-            Some(rest) if self.picture.is_in_task() && self.digit().is_some() => {
+            Some(rest) if self.picture.mode.is_task() && self.digit().is_some() => {
                 (Some(Span::styled(digit, theme::KEYCAP)), rest.to_owned())
             }
             _ => (None, text),
@@ -546,11 +546,11 @@ impl MessageLabel<'_> {
             },
             (_, MessageState::JustLost) => FAULT,
             // In free play, a bold label without a fill is the next one.
-            _ if is_rejection && self.picture.is_free_play && !self.message.is_next => color,
+            _ if is_rejection && self.picture.mode.is_free_play() && !self.message.is_next => color,
             _ if is_rejection => color.patch(BOLD),
             (_, MessageState::JustDelivered) => color,
             (_, MessageState::LinkCut | MessageState::ReceiverDown) => DIM,
-            (Prominence::Next, _) if self.picture.is_interactive => BOLD,
+            (Prominence::Next, _) if self.picture.mode.is_interactive() => BOLD,
             (_, MessageState::Deliverable) => PLAIN,
         }
     }

@@ -29,7 +29,8 @@ pub(super) fn needed_rows_on_screen(draft: &ClusterLayout<'_>) -> NeededRowsByRo
         // A lane that is in use gets at least one row, even if no measured step used it: a student
         // may stray from a task's solution.
         let is_in_lane = |entry: LaneMessage<'_>| entry.column.lane.y == placed_node.lane.y;
-        let is_lane_used = draft.picture.is_free_play || LaneMessage::all(draft).any(is_in_lane);
+        let is_lane_used =
+            draft.picture.mode.is_free_play() || LaneMessage::all(draft).any(is_in_lane);
         if let Some(role) = ProcessGroup::of_process(placed_node.process) {
             let need = needs.entry(role).or_default();
             need.lane =

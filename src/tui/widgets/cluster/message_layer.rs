@@ -136,7 +136,7 @@ fn place_label(spot: &LabelSpot<'_>, spots: &[&LabelSpot<'_>], dots: &[Rect]) ->
     });
     let has_plain_wire =
         Wire::new(spot, placed.area).is_some_and(|wire| wire.passes_through(placed.area));
-    if label.picture.is_interactive || !is_alone || !has_plain_wire {
+    if label.picture.mode.is_interactive() || !is_alone || !has_plain_wire {
         return placed;
     }
     let mut shorter = MessageLabel { relies_on_wire: true, ..label }.place(placed.area);

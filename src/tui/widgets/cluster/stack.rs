@@ -70,7 +70,7 @@ impl<'a> WantedLabel<'a> {
         let (label, column_width) = (message.label, message.column.label_area().width);
         let complete_width = label.min_complete_width();
         // A lesson's text may be about the pvalues in a p1b.
-        let min_width = if complete_width <= column_width && !label.picture.is_free_play {
+        let min_width = if complete_width <= column_width && !label.picture.mode.is_free_play() {
             complete_width
         } else {
             // The blank after the arrowhead can go too.

@@ -40,7 +40,7 @@ pub(super) fn describe_picture(scene: &Scene<'_>) -> Vec<String> {
     let messages = describe_messages(notation, &scene.picture);
     // Whoever has to pick a message needs to hear all of them, and not just the new ones.
     let is_picking_message = scene.picture.has_selection && !is_picking_node(&scene.picture);
-    if scene.picture.is_in_task() || is_picking_message {
+    if scene.picture.mode.is_task() || is_picking_message {
         passages.push(messages.join("\n"));
     } else {
         passages.extend(messages);
@@ -90,7 +90,8 @@ fn describe_node(node: &ProcessBox, picture: &ClusterPicture<'_>) -> String {
     if let Machine::Server(server) = Machine::hosting(process, picture.cluster) {
         details.push(format!("on server {server}"));
     }
-    let max_entries = if picture.is_free_play { MAX_ENTRIES_IN_FREE_PLAY } else { usize::MAX };
+    let max_entries =
+        if picture.mode.is_free_play() { MAX_ENTRIES_IN_FREE_PLAY } else { usize::MAX };
     details.extend(node.fields.iter().map(|field| describe_field(field, max_entries)));
     details.extend(match &node.stored_and_lost_fields {
         None => node.status_wordings.first().cloned(),
@@ -208,7 +209,7 @@ fn describe_message(
         Some(digit) => &format!("Message {digit}"),
         None if message.is_just_lost() => "Lost",
         // Where the user picks the steps, the "Next:" line names this message.
-        None if message.is_next && !picture.is_interactive => "In flight and highlighted",
+        None if message.is_next && !picture.mode.is_interactive() => "In flight and highlighted",
         None => "In flight",
     };
     let mut text = format!("{name}, {from} to {to}: {}", notation.message(payload));
