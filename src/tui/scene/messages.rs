@@ -198,17 +198,16 @@ fn prominence(
 /// `has_too_many_messages`.
 ///
 /// The messages that the last step sent are *narrated*, and never fold. The next message is narrated
-/// too, with two exceptions. It is not narrated if [a milestone has just caused a
-/// broadcast](has_milestone_caused_broadcast). It is also not narrated if it is a late rejection,
-/// because the leader will ignore it, and it would hide the broadcast that the leader is waiting for.
+/// too, unless [a milestone has just caused a broadcast](has_milestone_caused_broadcast), or it is
+/// [a late rejection that would hide one](would_late_rejection_hide_requests).
 ///
 /// An acceptor without a narrated message keeps the label of one message that is in focus. If there
 /// is no focus, it keeps a label only if it has a single message.
 fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many_messages: bool) {
-    let narrates_next = !has_milestone_caused_broadcast(messages, story);
-    let is_narrated = |message: &MessageView<'_>| {
-        message.is_just_sent || message.is_next && narrates_next && !message.is_late_rejection()
-    };
+    let narrates_next = !has_milestone_caused_broadcast(messages, story)
+        && !would_late_rejection_hide_requests(messages);
+    let is_narrated =
+        |message: &MessageView<'_>| message.is_just_sent || message.is_next && narrates_next;
     let focus = phase_in_focus(messages, story, is_narrated);
     let is_leftover =
         |message: &MessageView<'_>| focus.is_some() && ballot_and_phase(message.envelope) != focus;
@@ -259,6 +258,13 @@ fn has_milestone_caused_broadcast(messages: &[MessageView<'_>], story: &Story<'_
     matches!(story.subject, Some(Subject::Delivered(_)))
         && messages.iter().any(|message| message.is_just_sent && is_request(message))
         && story.is_at_milestone()
+}
+
+/// Returns `true` if the next message is a late rejection, and some request is still waiting. The
+/// leader will ignore the rejection, so the requests matter more.
+fn would_late_rejection_hide_requests(messages: &[MessageView<'_>]) -> bool {
+    messages.iter().any(|message| message.is_next && message.is_late_rejection())
+        && messages.iter().any(|message| message.is_deliverable() && is_request(message))
 }
 
 const fn is_request(message: &MessageView<'_>) -> bool {

@@ -227,7 +227,7 @@ fn lone_dot_keeps_its_words_from_step_to_step_and_can_be_clicked() {
 #[test]
 fn two_dots_say_what_they_are_in_a_takeover_but_not_in_a_duel() {
     sandbox().press("v end space").shows("3● L0 p2a  ▼ 6● L1 p1a");
-    sandbox().press("D").repeat("space", 23).shows("1● 3●");
+    sandbox().press("D").repeat("space", 29).shows("1● 3●");
 }
 
 #[test]

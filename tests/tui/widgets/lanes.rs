@@ -97,15 +97,20 @@ fn is_at_milestone(tui: &Tui) -> bool {
 }
 
 /// Asserts that the next message is the only filled one in flight. None is filled if the next
-/// message's sender has crashed, or if a rejection that has just arrived is filled instead. After
-/// a delivery that is a milestone, only a rejection that it has caused is filled.
+/// message's sender has crashed, if it is a late rejection that waits as a dot, or if a rejection that
+/// has just arrived is filled instead. After a delivery that is a milestone, only a rejection that it
+/// has caused is filled.
 fn assert_only_next_is_filled(screen: &DrawnScreen, tui: &Tui) {
     let step = tui.run_tree().last_step().unwrap();
     let next = if is_at_milestone(tui) && matches!(step.action, Action::Deliver(_)) {
         step.sent_messages()
             .find(|sent| sent.message.is_rejection() && screen.message_label(sent).is_some())
     } else {
-        tui.next_message().filter(|next| tui.world().is_up(next.from))
+        let messages = tui.scene().picture.messages;
+        let next = messages.iter().find(|message| message.is_next);
+        next.filter(|next| !(next.is_late_rejection() && next.prominence == Prominence::Folded))
+            .map(|next| next.envelope)
+            .filter(|next| tui.world().is_up(next.from))
     };
     let has_filled_rejection =
         screen.delivered_label().is_some_and(|label| screen.is_filled(label));
