@@ -34,6 +34,8 @@ fn only_a_rejection_that_is_awaited_is_red_in_the_picture_and_the_panels() {
 #[test]
 fn late_rejection_says_so_on_screen_and_by_ear() {
     let mut tui = rejection_after("A0 A1");
+    // At 80 columns, the wire of L1's p1a leaves room only for the word "late".
+    tui.resize(100, 30);
     assert!(tui.shows(") late").description().contains("a late rejection"));
     tui.press("space").shows("late, ignored").shows("it has already finished phase 1");
     tui.press("tab tab m").shows("late, ignored").does_not_show("not needed");

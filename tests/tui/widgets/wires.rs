@@ -1,7 +1,7 @@
 //! *Wires*: the lines from the sender of a message to its receiver. These tests follow the lines
 //! on the screen as a reader would, and know nothing of how they were routed.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::{Itertools, iproduct};
 use paxoscope::engine::protocol::{Cluster, ProcessId};
@@ -515,4 +515,52 @@ fn each_rejection_of_a_duel_has_its_wire_when_it_is_sent() {
         let mut sent = tui.run_tree().last_step().unwrap().sent_messages();
         assert!(sent.all(|rejection| wired.contains(rejection)), "{}", tui.text());
     }
+}
+
+#[test]
+fn replies_from_different_sides_have_an_arrowhead_each() {
+    for (tui, replies) in [(slide(23, 2), 2), (slide(27, 1), 2), (page("review", 3), 5)] {
+        let screen = DrawnScreen::of(&tui);
+        assert_eq!(screen.lane_cells("▲").len(), replies, "{screen}");
+    }
+}
+
+/// Returns the cell at which the wire of each label at an acceptor meets its leader.
+fn ports(tui: &Tui) -> BTreeMap<Envelope, Position> {
+    let tracer = Tracer::new(tui);
+    let mut ports = BTreeMap::new();
+    for tree in tracer.trees() {
+        let is_port = |cell: &&Position| {
+            let leads_up = EXITS[0].1.contains(tracer.symbol(**cell));
+            leads_up && matches!(tracer.box_at(moved(**cell, UP)), Some(ProcessId::Leader(_)))
+        };
+        if let Some(port) = tree.cells.iter().find(is_port) {
+            ports.extend(tree.messages.into_iter().map(|message| (message, *port)));
+        }
+    }
+    ports.retain(|message, _| tracer.screen.message_label(message).is_some());
+    ports
+}
+
+#[test]
+fn waiting_wire_seldom_changes_its_port_in_random_takeovers_and_duels() {
+    let (mut steps, mut steps_with_a_move) = (0, 0);
+    let stories = [&TAKEOVERS[..], &["D"]];
+    for (seed, stories, (width, height)) in
+        iproduct!(seeds(scaled_case_count(20)), stories, [(80, 24), (100, 30)])
+    {
+        let mut rng = Rng::new(seed);
+        let mut tui = Tui::of(Session::default_sandbox());
+        tui.resize(width, height).repeat("space", *rng.pick(&(5..=60).collect_vec()).unwrap());
+        let mut before = ports(tui.press(rng.pick(stories).unwrap()));
+        for _ in 0..20 {
+            let after = ports(tui.press("space"));
+            let has_moved = |(message, port)| after.get(message).is_some_and(|new| new != port);
+            steps_with_a_move += usize::from(before.iter().any(has_moved));
+            steps += 1;
+            before = after;
+        }
+    }
+    // A fan has to split when one of its messages is delivered, so some moves remain.
+    assert!(steps_with_a_move * 5 < steps, "{steps_with_a_move} of {steps}");
 }

@@ -13,15 +13,19 @@
 //! - A wire would touch the delivered label, or the arrowhead of another fan.
 
 use indexmap::IndexMap;
-use itertools::{Itertools, chain};
+use itertools::{Itertools, chain, iproduct};
 use ratatui::layout::Rect;
 
-use super::channel::{self, Route, area_between, faces, widen};
+use super::channel::{self, Plan, Route, area_between, faces, widen};
 use super::delivered::DeliveredLabel;
 use super::feet::Feet;
 use super::lane::{Course, Lane, LaneMessage, TreeId};
 use super::stack::{DotSpot, LabelSpot, Obstacles, Stack, WantedLabel};
 use crate::tui::scene::picture::Stroke;
+
+/// The minimum lane height at which the buses leave a free row next to the hubs. A bus in that row
+/// runs right along its hub's border, and takes room from the delivered label.
+const MIN_ROWS_FOR_GAP_BEFORE_BUSES: u16 = 4;
 
 /// What is to be drawn in a lane, besides a dot for each other message in flight.
 #[derive(Clone, Default)]
@@ -38,6 +42,8 @@ pub(super) struct Arrangement<'a> {
     pub(super) labels: Vec<LabelSpot<'a>>,
     pub(super) delivered: Option<LabelSpot<'a>>,
     pub(super) dots: Vec<DotSpot<'a>>,
+    /// The number of cells in which two wires cross.
+    crossings: usize,
 }
 
 impl<'a> Contents<'a> {
@@ -56,6 +62,16 @@ impl<'a> Contents<'a> {
         *weakest = stroke.max(*weakest);
     }
 
+    /// Returns the plans to try for the wires, starting with the usual one. The first fallback moves
+    /// the buses right next to the hubs. The second merges fans.
+    pub(super) fn plans(&self, lane: &Lane<'_>) -> impl Iterator<Item = Plan> + use<> {
+        let has_wires = !self.trees.is_empty();
+        let has_gap = has_wires && lane.area.height >= MIN_ROWS_FOR_GAP_BEFORE_BUSES;
+        let bus_depths = (0..=u16::from(has_gap)).rev();
+        iproduct!([false, has_wires].into_iter().dedup(), bus_depths)
+            .map(|(merges_fans, bus_depth)| Plan { bus_depth, merges_fans })
+    }
+
     fn labels_in(&self, column: Rect) -> impl Iterator<Item = &WantedLabel<'a>> {
         self.labels.iter().filter(move |label| label.message.column.area == column)
     }
@@ -71,26 +87,11 @@ impl<'a> Contents<'a> {
         let is_own = |route: &Route| route.tree == tree && faces(message.column.area, route.foot.x);
         routes.iter().copied().find(is_own)
     }
-
-    /// Returns the number of rows next to the hubs that no label would take by itself.
-    fn spare_rows(&self, lane: &Lane<'_>) -> u16 {
-        // The label of a delivered request may reach into any column.
-        let delivered =
-            lane.delivered.iter().filter(|message| message.course() == Course::FromHub).count();
-        let wanted_row = |label: &WantedLabel<'_>| {
-            let column = label.message.column;
-            let assigned = label.message.view().assigned_row.unwrap_or(0);
-            let count =
-                (self.labels_in(column.area).count() + delivered).max(usize::from(assigned) + 1);
-            column.rows_left_at_far_side(count)
-        };
-        self.labels.iter().map(wanted_row).min().unwrap_or(lane.area.height.saturating_sub(2))
-    }
 }
 
 impl<'a> Arrangement<'a> {
-    /// Places all of `contents` in `lane`, or returns `None` if anything doesn't fit.
-    pub(super) fn new(lane: &Lane<'a>, contents: &Contents<'a>) -> Option<Self> {
+    /// Places all of `contents` in `lane`, or returns `None` if anything doesn't fit with this `plan`.
+    pub(super) fn new(lane: &Lane<'a>, contents: &Contents<'a>, plan: Plan) -> Option<Self> {
         let delivered = match contents.delivered_width {
             Some(width) => Some(DeliveredLabel::new(lane, width)?),
             None => None,
@@ -99,7 +100,7 @@ impl<'a> Arrangement<'a> {
         let messages = chain(waiting, delivered.map(|label| label.message));
         let messages = messages.map(|message| (message, contents.tree_of(&message))).collect();
         let trees = Feet { messages, delivered }.trees(contents.trees.keys())?;
-        let channel = channel::route(lane.area, &trees, contents.spare_rows(lane))?;
+        let channel = channel::route(lane.area, &trees, plan)?;
         let route_of = |message: &LaneMessage<'_>| contents.route_of(message, &channel.routes);
 
         let delivered = delivered.and_then(|label| {
@@ -108,7 +109,8 @@ impl<'a> Arrangement<'a> {
         });
         let obstacles =
             Obstacles { routes: &channel.routes, delivered: delivered.map(|spot| spot.area) };
-        let mut arrangement = Self { labels: Vec::new(), delivered, dots: Vec::new() };
+        let mut arrangement =
+            Self { labels: Vec::new(), delivered, dots: Vec::new(), crossings: channel.crossings };
         for messages in &lane.stacks {
             let labels = contents.labels_in(messages[0].column.area);
             let labels = labels.map(|label| (*label, route_of(&label.message))).collect_vec();
@@ -123,6 +125,15 @@ impl<'a> Arrangement<'a> {
     /// Returns the spots of all labels, including the delivered one.
     pub(super) fn spots(&self) -> impl Iterator<Item = &LabelSpot<'a>> {
         chain(&self.labels, &self.delivered)
+    }
+
+    /// Returns `true` if each waiting label has the wire that it has in `earlier`, and no more wires
+    /// cross than there.
+    pub(super) fn keeps_wires_of(&self, earlier: &Self) -> bool {
+        let is_kept = |old: &LabelSpot<'_>| {
+            self.labels.iter().any(|new| new.message == old.message && new.route == old.route)
+        };
+        self.crossings <= earlier.crossings && earlier.labels.iter().all(is_kept)
     }
 
     /// Returns `true` if each waiting label is in the row in which `earlier` has it.

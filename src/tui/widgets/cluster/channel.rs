@@ -1,68 +1,109 @@
-//! *Channel routing*: constructs the lines that cross a *lane*, the gap between two rows of boxes.
-//! This is plain geometry: rectangles go in, and routes come out.
+//! Finds the routes of the wires that cross a lane. Circuit designers call this *channel routing*.
+//! It is plain geometry: this module knows rectangles, but no messages.
 //!
 //! ```text
-//!          ╰─────────── the hub ───────────╯
-//!             ▲ a delivered label    │ port
-//!      ╭──────╏────────────┬─────────┴─────╮ bus
-//!      │      ╏            │ branch        │
-//!      │      ╏            │               │ foot
-//! ╭── a leaf ───╮   ╭── a leaf ──╮   ╭── a leaf ──╮
+//!              ╰────────────── the hub ──────────────╯
+//!                    ▲ left port            │ right port
+//!      ╭─────────────╯           ╭──────────┴──────╮ bus
+//!      │                         │ branch          │
+//!      │                         ▼                 ▼ foot
+//! ╭─────────╮               ╭─────────╮       ╭─────────╮
+//!   a reply                    two requests in one fan
 //! ```
 //!
-//! A *tree* connects one box, its *hub*, to some *feet* on the other side of the lane. The caller
-//! has placed those. The rest takes three stages:
+//! A wire meets its hub at a *port*. Its *stem* leads from the port to its *bus*, which runs
+//! sideways. Its *branch* leads from the bus to its *foot*, where it meets the box at its other end.
+//! Wires that share a stem and a bus are a *fan*.
 //!
-//! 1. [`fans`] sorts the branches of each hub by their feet. Neighbors of one tree form a *fan*.
-//! 2. [`ports`] gives each fan a port. Ports keep the order of their feet, to avoid crossings.
-//!    A label at a port may then [push a foot aside](FanAtPort::with_feet_clear_of).
-//! 3. [`buses`] gives each fan a row in which to run sideways.
+//! **A route depends on the two boxes that it connects,** so that a wire stays in place while other
+//! messages come and go. If the foot is opposite the hub, the wire is straight. Otherwise it takes the
+//! hub's left or right port, whichever is on the side of the foot. It leaves that route only if
+//! something else needs the same cells.
+//!
+//! The caller has already placed the feet. The rest takes four steps:
+//!
+//! 1. [`fans`] groups the wires into fans, and sorts the fans of each hub by their feet. The ports
+//!    keep that order, so that the wires of one hub rarely cross.
+//! 2. [`place_ports`] gives each fan its usual port, and moves ports apart if they collide.
+//! 3. [`insert_label`] puts the label of a delivered reply in the gap between two ports. It pushes
+//!    those ports aside only if the gap is too narrow.
+//! 4. [`bus_depths`] gives each bus its usual row, or the next free row if that one is taken.
 
 use itertools::{Itertools, chain};
 use ratatui::layout::{Margin, Position, Rect};
 
+/// The greatest distance from the middle of a hub to its left or right port. The gap between the
+/// two ports then fits the label of a p1b with one pvalue.
+const MAX_PORT_OFFSET: u16 = 13;
+/// The least distance from a hub's corner to its left or right port. A port at a corner would seem
+/// to belong to the next box.
+const PORT_INSET: u16 = 3;
 /// A port moves by up to this many cells to line up with a foot, which saves two bends.
 const SNAP_DISTANCE: u16 = 2;
-/// The blank cells between two ports, if the hub is wide enough. One is the least.
+/// The number of spaces between two ports that collide, if the hub is wide enough.
 const PORT_GAP: u16 = 3;
-/// The fans of two leaders to three acceptors cross this often. Any more is a thicket.
+/// Two boxes are neighbors if the gap between them is narrower than this. No box fits in such a gap.
+const MAX_GAP_BETWEEN_NEIGHBORS: u16 = 8;
+/// The most crossings that a lane may have. The fans of two leaders to three acceptors need three.
 const MAX_CROSSINGS: usize = 3;
 
-/// The connections that are wanted from one box.
+/// The wires that one hub needs in one direction.
 pub(super) struct Tree {
     pub(super) hub: Rect,
-    /// From left to right.
+    /// Whether the hub is the only box in its row.
+    pub(super) is_hub_alone: bool,
+    pub(super) kind: TreeKind,
+    /// The feet of the wires, from left to right.
     pub(super) feet: Vec<Foot>,
-    pub(super) shape: Shape,
 }
 
-/// Where a branch meets its leaf.
+/// What the wires of a tree carry, which determines how they are grouped into fans.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum TreeKind {
+    /// Messages to the hub. Each has its own arrowhead, so that the reader can count them, unless the
+    /// plan [merges them](Plan::merges_fans).
+    Replies,
+    /// Messages from the hub. They share a fan if their boxes are neighbors, and no other tree has a
+    /// foot between them.
+    Requests,
+    /// Requests that the hub has just sent. They are always one fan, even if it crosses another tree.
+    NewBroadcast,
+    /// One reply that has just been delivered. Its port is the first cell of its label.
+    Delivered { min_width: u16, preferred_width: u16, has_trail: bool },
+}
+
+/// The place where a wire meets the box across the lane from its hub.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Foot {
     pub(super) x: u16,
-    /// The cells along which it may slide to make way for the label.
-    pub(super) leeway: Rect,
+    /// The column of that box.
+    pub(super) column: Rect,
+    /// Whether the foot may move within its column to make way for the delivered label.
+    pub(super) may_slide: bool,
 }
 
-#[derive(Clone, Copy)]
-pub(super) enum Shape {
-    /// It splits into several fans if another tree of its hub has a foot between its own.
-    MaySplit,
-    /// It stays one fan, and crosses such a tree instead.
-    OneFan,
-    /// Its port is the first cell of a label. It has one foot.
-    EndsInLabel { width: u16, has_line: bool },
+/// The choices that apply to all the wires of a lane. If the usual plan doesn't fit, the caller tries
+/// a more compact one.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Plan {
+    /// The number of rows that a bus leaves between itself and its hub, unless that row is taken.
+    pub(super) bus_depth: u16,
+    /// Whether to save rows by using fewer fans. Replies from the same side of their hub then share
+    /// an arrowhead, and requests share a stem even if their boxes are not neighbors.
+    pub(super) merges_fans: bool,
 }
 
-/// The lines of one lane.
+/// The result of routing one lane.
 #[derive(Default)]
 pub(super) struct Channel {
     pub(super) routes: Vec<Route>,
-    /// The label of the tree that [ends in one](Shape::EndsInLabel).
+    /// The area of the label of a [delivered reply](TreeKind::Delivered).
     pub(super) label: Option<Rect>,
+    /// The number of cells in which two wires cross.
+    pub(super) crossings: usize,
 }
 
-/// The path from a port to the bus, along the bus, and along a branch to one foot.
+/// The path of one wire, from its port to its foot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Route {
     /// The index of its tree.
@@ -70,278 +111,360 @@ pub(super) struct Route {
     /// The cell next to the hub.
     pub(super) port: Position,
     pub(super) bus_y: u16,
-    /// The cell next to the leaf.
+    /// The cell next to the other box.
     pub(super) foot: Position,
 }
 
-/// Branches of one tree that share a port and a bus.
-struct Fan {
-    tree: usize,
-    hub: Rect,
-    shape: Shape,
+/// Wires of one tree that share a stem and a bus.
+struct Fan<'t> {
+    tree: &'t Tree,
+    /// The index of `tree` among the trees of the lane.
+    tree_index: usize,
+    /// From left to right. There is at least one.
     feet: Vec<Foot>,
-}
-
-/// A fan with the `x` of its port.
-struct FanAtPort {
-    fan: Fan,
     port_x: u16,
 }
 
-/// Routes all `trees`, or returns `None` if they don't fit in `lane`. The `spare_rows` next to the
-/// hubs are those that no label wants.
-pub(super) fn route(lane: Rect, trees: &[Tree], spare_rows: u16) -> Option<Channel> {
+/// Routes all `trees`, or returns `None` if they don't fit in `lane`.
+pub(super) fn route(lane: Rect, trees: &[Tree], plan: Plan) -> Option<Channel> {
     let mut channel = Channel::default();
     // Between replicas and leaders, proposals have their hubs above, and decisions below.
     let (above, below): (Vec<_>, Vec<_>) =
-        fans(trees).into_iter().partition(|fan| fan.hub.y < lane.y);
+        fans(trees, plan).into_iter().partition(|fan| fan.tree.hub.y < lane.y);
     let rows = lane.top()..lane.bottom();
-    for (fans, rows) in [(above, rows.clone().collect_vec()), (below, rows.rev().collect_vec())] {
-        let fans = ports(lane, fans)?;
-        let label = fans.iter().find_map(|fan| fan.label_in_row(*rows.first()?));
-        let fans =
-            fans.into_iter().map(|fan| fan.with_feet_clear_of(label, spare_rows)).collect_vec();
-        channel.routes.extend(buses(&fans, &rows, spare_rows)?);
-        channel.label = channel.label.or(label);
-    }
-    are_easy_to_follow(&channel.routes).then_some(channel)
-}
-
-/// Returns the fans of `trees`, in the order in which their ports will be.
-fn fans(trees: &[Tree]) -> Vec<Fan> {
-    let mut parts = Vec::new();
-    for (index, Tree { hub, feet, shape }) in trees.iter().enumerate() {
-        let fan_to = |feet| Fan { tree: index, hub: *hub, shape: *shape, feet };
-        match shape {
-            Shape::MaySplit => parts.extend(feet.iter().map(|&foot| fan_to(vec![foot]))),
-            Shape::OneFan | Shape::EndsInLabel { .. } => parts.push(fan_to(feet.clone())),
+    for (mut fans, rows) in [(above, rows.clone().collect_vec()), (below, rows.rev().collect_vec())]
+    {
+        let delivered =
+            fans.iter().position(Fan::ends_in_label).map(|index| (index, fans.remove(index)));
+        place_ports(&mut fans);
+        if let Some((index, delivered)) = delivered {
+            insert_label(&mut fans, index, delivered, lane, plan);
         }
-    }
-    parts.retain(|part| !part.feet.is_empty());
-    parts.sort_by_key(|part| (part.hub.y, part.hub.x, part.x_to_sort_by()));
-    let mut fans: Vec<Fan> = Vec::new();
-    for part in parts {
-        match fans.last_mut() {
-            Some(neighbor) if neighbor.tree == part.tree => neighbor.feet.extend(part.feet),
-            _ => fans.push(part),
-        }
-    }
-    fans
-}
-
-/// Puts each port where its fan [wants it](Fan::wanted_port_x). If two are in each other's way, the
-/// left one gives way, because acceptors are served from the left, and the right one waits longer.
-/// Returns `None` if a hub is too narrow for its ports.
-fn ports(lane: Rect, fans: Vec<Fan>) -> Option<Vec<FanAtPort>> {
-    let mut pushed_left: Vec<u16> = Vec::new();
-    for (index, fan) in fans.iter().enumerate().rev() {
-        let ending_before = |x: u16| x.saturating_sub(fan.port_width() + PORT_GAP);
-        let before_next_port = pushed_left.last().copied().map(ending_before);
-        // If it can also stay left of the next fan's feet, both buses fit in one row.
-        let next_foot = fans.get(index + 1).map(|next| next.outer_feet().0);
-        let before_next_foot = next_foot
-            .filter(|&x| fan.outer_feet().1 < x)
-            .map(ending_before)
-            .filter(|&x| faces(fan.hub, x));
-        let limits = chain!(
-            [lane.right().saturating_sub(fan.port_width())],
-            before_next_port,
-            before_next_foot
-        );
-        pushed_left.push(limits.fold(fan.wanted_port_x(fans.len() == 1), u16::min));
-    }
-    // A port that has been pushed too far comes back, and pushes the others to the right.
-    let mut first_free_x = lane.x;
-    let mut port_xs = Vec::new();
-    for (index, (fan, x)) in fans.iter().zip(pushed_left.into_iter().rev()).enumerate() {
-        let later_ports = fans[index + 1..].iter().filter(|other| other.hub == fan.hub).count();
-        let port_x = x.max(fan.leftmost_port_x(lane, later_ports as u16)).max(first_free_x);
-        if !faces(fan.hub, port_x) || port_x + fan.port_width() > lane.right() {
+        if !fans.iter().all(|fan| faces(fan.tree.hub, fan.port_x) && fan.port_end() <= lane.right())
+        {
             return None;
         }
-        first_free_x = port_x + fan.port_width() + 1;
-        port_xs.push(port_x);
+        if let Some(label) = fans.iter().find_map(Fan::label) {
+            for fan in &mut fans {
+                fan.slide_foot_clear_of(label, plan.bus_depth);
+            }
+            channel.label = Some(Rect { y: *rows.first()?, ..label });
+        }
+        for (fan, depth) in bus_depths(&fans, plan.bus_depth) {
+            channel.routes.extend(fan.routes(&rows, depth)?);
+        }
     }
-    Some(fans.into_iter().zip(port_xs).map(|(fan, port_x)| FanAtPort { fan, port_x }).collect())
+    channel.crossings = count_crossings(&channel.routes).filter(|&count| count <= MAX_CROSSINGS)?;
+    Some(channel)
 }
 
-/// Gives each bus one of the `rows`, which are counted from the hubs. Returns `None` if that takes
-/// the last row, which is for the feet.
-fn buses(fans: &[FanAtPort], rows: &[u16], spare_rows: u16) -> Option<Vec<Route>> {
-    // A bus in row 0 runs along its hub's border, so that row stays free if it can. A bus with only
-    // one branch can do without a spare row, by leading into its label from the side.
-    let can_enter_label = |fan: &FanAtPort| {
-        let feet = fans.iter().flat_map(|other| &other.fan.feet);
-        feet.filter(|foot| fan.span().intersects(Rect { y: 0, ..foot.leeway })).count() == 1
-            && fan.fan.feet.len() == 1
+/// Returns the fans of `trees`, each at its usual port, in the order that their ports must keep.
+fn fans(trees: &[Tree], plan: Plan) -> Vec<Fan<'_>> {
+    let mut parts = Vec::new();
+    for (index, tree) in trees.iter().enumerate() {
+        let feet_per_part =
+            if tree.kind == TreeKind::NewBroadcast { tree.feet.len().max(1) } else { 1 };
+        parts.extend(
+            tree.feet.chunks(feet_per_part).map(|feet| Fan::new(tree, index, feet.to_vec())),
+        );
+    }
+    // A label without a trail doesn't split a fan if the fan's bus can pass in another row.
+    let (labels_above_buses, mut parts): (Vec<_>, Vec<_>) =
+        parts.into_iter().partition(|part| !part.has_wires() && plan.bus_depth > 0);
+    parts.sort_by_key(Fan::sort_key);
+    let joined = parts.into_iter().coalesce(|left, right| {
+        if left.can_join(&right, plan) {
+            Ok(Fan::new(left.tree, left.tree_index, [left.feet, right.feet].concat()))
+        } else {
+            Err((left, right))
+        }
+    });
+    chain(labels_above_buses, joined).sorted_by_key(Fan::sort_key).collect()
+}
+
+/// Moves the ports of `fans` apart where they collide. A straight wire keeps its port. If two fans
+/// want the same port, the one whose feet are nearer the hub moves toward the middle of the hub.
+fn place_ports(fans: &mut [Fan<'_>]) {
+    for index in 1..fans.len() {
+        let (left, right) = (&fans[index - 1], &fans[index]);
+        let is_right_one_inner = right.outer_feet().1 <= right.tree.hub.x;
+        if left.tree.hub == right.tree.hub && (left.is_straight() || is_right_one_inner) {
+            fans[index].port_x = right.port_x.max(left.port_end() + PORT_GAP);
+        }
+    }
+    // If a port stays left of the next fan's feet, the two buses fit in one row.
+    for index in 1..fans.len() {
+        let (left, (next_foot, _)) = (&fans[index - 1], fans[index].outer_feet());
+        let before_next_foot = next_foot.saturating_sub(1 + PORT_GAP);
+        if left.outer_feet().1 < next_foot && faces(left.tree.hub, before_next_foot) {
+            fans[index - 1].port_x = left.port_x.min(before_next_foot);
+        }
+    }
+    push_ports_left(fans, PORT_GAP);
+    push_ports_right(fans);
+}
+
+/// Inserts the fan of the `delivered` reply into `fans` at `index`, and finds a place for its label.
+///
+/// The label starts at its usual port, or as far left of it as it must to have its preferred width.
+/// If the gap between its neighbors is narrower than its minimum width, it pushes them aside.
+fn insert_label<'t>(
+    fans: &mut Vec<Fan<'t>>,
+    index: usize,
+    mut delivered: Fan<'t>,
+    lane: Rect,
+    plan: Plan,
+) {
+    let TreeKind::Delivered { min_width, preferred_width, .. } = delivered.tree.kind else {
+        return;
     };
-    let with_margin = bus_depths(fans, 1);
-    let is_spare =
-        |&(fan, depth): &(&FanAtPort, u16)| depth < spare_rows + u16::from(can_enter_label(fan));
-    let has_margin = spare_rows > 1 && with_margin.iter().all(is_spare);
-    let depths = if has_margin { with_margin } else { bus_depths(fans, 0) };
+    let (hub, foot) = (delivered.tree.hub, delivered.feet[0]);
+    // A label that extends past its hub seems to belong to the next box. That is acceptable only if
+    // it keeps the trail straight. A trail that comes from the right needs room for its bend.
+    let right_limit = if delivered.is_straight() {
+        lane.right()
+    } else if foot.x > delivered.port_x {
+        hub.right().min(foot.x - 1)
+    } else {
+        hub.right()
+    };
+    let gap_start = fans[..index].last().map_or(0, |left| left.port_end() + 1);
+    let left_end = |fan: &Fan<'_>| if plan.bus_depth == 0 { fan.span().x } else { fan.port_x };
+    let gap_end = fans.get(index).map_or(right_limit, |right| right_limit.min(left_end(right) - 1));
+    // The label doesn't move past the place where its trail can be straight, unless it has to.
+    let straight_x = if foot.may_slide { foot.column.x + 1 } else { foot.x };
+    let is_room_at_straight_x = faces(hub, straight_x) && straight_x + min_width <= gap_end;
+    let leftmost_x = if is_room_at_straight_x { straight_x } else { hub.x + 1 };
 
-    let mut routes = Vec::new();
-    for (FanAtPort { fan, port_x }, depth) in depths {
-        let (&foot_y, bus_rows) = rows.split_last()?;
-        let bus_y = *bus_rows.get(usize::from(depth))?;
-        let port = Position::new(*port_x, rows[0]);
-        let feet = fan.feet.iter().map(|foot| Position::new(foot.x, foot_y));
-        routes.extend(feet.map(|foot| Route { tree: fan.tree, port, bus_y, foot }));
-    }
-    Some(routes)
+    let preferred_x = delivered.port_x.min(gap_end.saturating_sub(preferred_width));
+    let rightmost_x = right_limit.saturating_sub(min_width);
+    delivered.port_x = preferred_x.max(leftmost_x).max(gap_start).min(rightmost_x);
+    fans.insert(index, delivered);
+    push_ports_right(&mut fans[index..]);
+    push_ports_left(fans, 1);
+    push_ports_right(fans);
 }
 
-/// Returns each fan with the *depth* of its bus: its row, counted from 0 at the hubs. A bus takes
-/// the first row from `margin` on that is past the label and the earlier buses that it overlaps.
-fn bus_depths(fans: &[FanAtPort], margin: u16) -> Vec<(&FanAtPort, u16)> {
-    let label = fans.iter().find_map(|fan| fan.label_in_row(0));
-    let mut remaining = fans
-        .iter()
-        .filter(|fan| !matches!(fan.fan.shape, Shape::EndsInLabel { has_line: false, .. }))
-        .collect_vec();
-    let mut depths: Vec<(&FanAtPort, u16)> = Vec::new();
+/// Moves ports to the left until each is within its hub and `gap` cells before the next one.
+fn push_ports_left(fans: &mut [Fan<'_>], gap: u16) {
+    let mut next_port_x = u16::MAX;
+    for fan in fans.iter_mut().rev() {
+        let before_next_port = next_port_x.saturating_sub(fan.port_width() + gap);
+        fan.port_x = fan.port_x.min(before_next_port).min(fan.tree.hub.right() - 2);
+        next_port_x = fan.port_x;
+    }
+}
+
+/// Moves ports to the right until each is within its hub and one cell past the previous one.
+fn push_ports_right(fans: &mut [Fan<'_>]) {
+    let mut first_free_x = 0;
+    for fan in fans {
+        fan.port_x = fan.port_x.max(first_free_x).max(fan.tree.hub.x + 1);
+        first_free_x = fan.port_end() + 1;
+    }
+}
+
+/// Returns each fan that has wires, with the *depth* of its bus: the number of rows between the bus
+/// and the hub. A bus takes its [first choice](Fan::least_depth), unless it overlaps a bus that has
+/// to be nearer the hubs. In that case it takes the row after that bus.
+fn bus_depths<'f, 't>(fans: &'f [Fan<'t>], usual_depth: u16) -> Vec<(&'f Fan<'t>, u16)> {
+    let mut remaining = fans.iter().filter(|fan| fan.has_wires()).collect_vec();
+    let mut depths: Vec<(&Fan<'_>, u16)> = Vec::new();
     while let Some(index) = outermost(&remaining) {
         let fan = remaining.remove(index);
-        let overlaps = |area: Rect| widen(fan.span()).intersects(area);
-        let first_depth = margin.max((!fan.ends_in_label() && label.is_some_and(overlaps)).into());
-        let in_the_way =
-            depths.iter().filter(|(other, _)| !other.is_straight() && overlaps(other.span()));
-        let depth = in_the_way.map(|(_, depth)| depth + 1).fold(first_depth, u16::max);
+        let in_the_way = depths.iter().filter(|(other, _)| fan.overlaps_bus_of(other));
+        let depth = in_the_way
+            .map(|(_, depth)| depth + 1)
+            .fold(fan.least_depth(fans, usual_depth), u16::max);
         depths.push((fan, if fan.is_straight() { 0 } else { depth }));
     }
     depths
 }
 
-/// Returns the index of the fan whose bus has to be nearest the hubs: the one that passes the fewest
-/// ports. A fan that ends in a label saves a row by using that label's. So it wins a tie, and would
-/// rather cross the wires of another hub.
-fn outermost(fans: &[&FanAtPort]) -> Option<usize> {
+/// Returns the index of the fan whose bus has to be nearest the hubs, which is the one that passes
+/// the fewest ports. A trail wins a tie and ignores the ports of other hubs, because it saves a row
+/// if it can share the row of its label.
+fn outermost(fans: &[&Fan<'_>]) -> Option<usize> {
     fans.iter().position_min_by_key(|fan| {
         let passed =
             fans.iter().filter(|other| widen(fan.span()).contains((other.port_x, 0).into()));
-        let to_avoid = passed.filter(|other| other.fan.hub == fan.fan.hub || !fan.ends_in_label());
+        let to_avoid =
+            passed.filter(|other| other.tree.hub == fan.tree.hub || !fan.ends_in_label());
         (to_avoid.count(), !fan.ends_in_label())
     })
 }
 
-/// Returns `true` if different fans meet only in plain crossings, and in few of those.
-fn are_easy_to_follow(routes: &[Route]) -> bool {
+/// Returns the number of cells in which different fans cross. Returns `None` if two fans touch in any
+/// other way, because the reader couldn't tell them apart there.
+fn count_crossings(routes: &[Route]) -> Option<usize> {
     let mut crossings = Vec::new();
     for (first, second) in routes.iter().tuple_combinations() {
         if first.port == second.port {
             continue;
         }
         if first.has_corner_near(second) || second.has_corner_near(first) {
-            return false;
+            return None;
         }
         let pairs = first.segments().into_iter().cartesian_product(second.segments());
         crossings.extend(pairs.map(|(one, other)| one.intersection(other)));
     }
-    crossings.into_iter().filter(|cell| !cell.is_empty()).unique().count() <= MAX_CROSSINGS
+    Some(crossings.into_iter().filter(|cell| !cell.is_empty()).unique().count())
 }
 
-impl Fan {
-    /// Returns the `x` of the first foot and of the last.
+/// Returns the `x` of the left port of `hub`, and that of its right port.
+fn side_ports(hub: Rect) -> (u16, u16) {
+    let left = middle(hub).saturating_sub(MAX_PORT_OFFSET).max(hub.x + PORT_INSET);
+    let right = (middle(hub) + MAX_PORT_OFFSET).min(hub.right().saturating_sub(PORT_INSET + 1));
+    (left, right)
+}
+
+impl<'t> Fan<'t> {
+    /// Returns the fan to `feet`, at its usual port.
+    ///
+    /// That is the port of its last wire, because acceptors usually get their messages from left to
+    /// right, and so the last wire waits longest. If the hub is alone in its row and the fan extends
+    /// past both its ends, the port is in the middle instead, which looks balanced.
+    fn new(tree: &'t Tree, tree_index: usize, feet: Vec<Foot>) -> Self {
+        let mut fan = Self { tree, tree_index, feet, port_x: 0 };
+        let (hub, (first, last)) = (tree.hub, fan.outer_feet());
+        let is_centered = tree.is_hub_alone && first < hub.x && hub.right() <= last;
+        let (left_port, right_port) = side_ports(hub);
+        let x = if is_centered {
+            middle(hub)
+        } else if first == last && faces(hub, last) {
+            last
+        } else {
+            last.min(right_port).max(left_port)
+        };
+        let mut feet = fan.feet.iter().map(|foot| foot.x);
+        fan.port_x =
+            feet.find(|&foot| faces(hub, foot) && foot.abs_diff(x) <= SNAP_DISTANCE).unwrap_or(x);
+        fan
+    }
+
+    /// Sorts fans by their hubs, and then by the place among their feet that is nearest their port.
+    fn sort_key(&self) -> (Position, u16) {
+        let (first, last) = self.outer_feet();
+        (self.tree.hub.as_position(), self.port_x.clamp(first, last))
+    }
+
+    /// Returns `true` if this fan and its neighbor on the `right` become one fan.
+    fn can_join(&self, right: &Self, plan: Plan) -> bool {
+        let (Some(last), Some(first)) = (self.feet.last(), right.feet.first()) else {
+            return false;
+        };
+        let is_close = match self.tree.kind {
+            TreeKind::Replies => plan.merges_fans && self.port_x == right.port_x,
+            TreeKind::Requests => {
+                plan.merges_fans || first.column.x < last.column.right() + MAX_GAP_BETWEEN_NEIGHBORS
+            }
+            TreeKind::NewBroadcast | TreeKind::Delivered { .. } => false,
+        };
+        self.tree_index == right.tree_index && is_close
+    }
+
+    /// Slides the foot that is nearest the `label` so that it is in line with the port, or else just
+    /// past the label. If neither place is in its column, the foot goes to the middle of the column.
+    ///
+    /// The label's own trail does this to become straight. Another fan does it only if the label is
+    /// in the row of its bus and covers its foot. That bus can then stay in its row.
+    fn slide_foot_clear_of(&mut self, label: Rect, usual_depth: u16) {
+        let is_own_label = self.ends_in_label();
+        let is_blocked =
+            |foot: &Foot| usual_depth == 0 && widen(label).contains((foot.x, 0).into());
+        let (foot, past_label) = if label.x < self.port_x {
+            (self.feet.first_mut(), Some(label.right() + 1))
+        } else {
+            (self.feet.last_mut(), None)
+        };
+        if let Some(foot) = foot.filter(|foot| foot.may_slide && (is_own_label || is_blocked(foot)))
+        {
+            let mut places = chain([self.port_x], past_label);
+            foot.x = places.find(|&x| faces(foot.column, x)).unwrap_or(middle(foot.column));
+        }
+    }
+
+    /// Returns the depth that the bus takes if no other bus of `fans` is in its way.
+    fn least_depth(&self, fans: &[Self], usual_depth: u16) -> u16 {
+        let Some(label) = fans.iter().find_map(Self::label) else {
+            return usual_depth;
+        };
+        if !self.ends_in_label() {
+            let passes_label = widen(self.span()).intersects(label);
+            return usual_depth.max(passes_label.into());
+        }
+        // A trail leaves the usual row to any waiting bus that needs it. It shares the row of its
+        // label instead, unless the label would hide its bend.
+        let is_bend_under_label =
+            widen(label).contains((self.feet[0].x, 0).into()) && label.x < self.feet[0].x;
+        let is_row_needed =
+            fans.iter().any(|fan| !fan.ends_in_label() && self.overlaps_bus_of(fan));
+        if is_bend_under_label {
+            1
+        } else if is_row_needed {
+            0
+        } else {
+            usual_depth
+        }
+    }
+
+    /// Returns the route of each wire, given the `rows` of the lane, starting next to the hub. Returns
+    /// `None` if a bus at `depth` would need the last row, which belongs to the feet.
+    fn routes(&self, rows: &[u16], depth: u16) -> Option<impl Iterator<Item = Route>> {
+        let (&foot_y, bus_rows) = rows.split_last()?;
+        let bus_y = *bus_rows.get(usize::from(depth))?;
+        let (tree, port) = (self.tree_index, Position::new(self.port_x, rows[0]));
+        Some(self.feet.iter().map(move |foot| Route {
+            tree,
+            port,
+            bus_y,
+            foot: Position::new(foot.x, foot_y),
+        }))
+    }
+
+    /// Returns the `x` of the first foot and that of the last one.
     fn outer_feet(&self) -> (u16, u16) {
         self.feet.iter().map(|foot| foot.x).minmax().into_option().unwrap_or_default()
     }
 
-    /// Returns the place among its feet that is nearest its port.
-    fn x_to_sort_by(&self) -> u16 {
+    fn is_straight(&self) -> bool {
+        self.feet.iter().all(|foot| foot.x == self.port_x)
+    }
+
+    /// Returns the cells that the bus would cover if it were in row 0.
+    fn span(&self) -> Rect {
         let (first, last) = self.outer_feet();
-        self.wanted_port_x(false).clamp(first, last)
+        area_between((first.min(self.port_x), 0).into(), (last.max(self.port_x), 0).into())
     }
 
-    /// Returns the place in the middle half of the hub that is nearest the middle of the feet. A
-    /// port at a corner would seem to belong to the next box. Unless it `is_alone`, a label moves
-    /// left to stay below its hub.
-    fn wanted_port_x(&self, is_alone: bool) -> u16 {
-        let hub = self.hub;
-        let (first, last) = self.outer_feet();
-        let quarter = hub.width / 4;
-        let is_straight = first == last && faces(hub, first);
-        let x = if is_straight {
-            first
-        } else {
-            let x = first.midpoint(last).clamp(middle(hub) - quarter, middle(hub) + quarter);
-            self.feet
-                .iter()
-                .map(|foot| foot.x)
-                .find(|foot| foot.abs_diff(x) <= SNAP_DISTANCE)
-                .unwrap_or(x)
-        };
-        if is_alone && is_straight {
-            x
-        } else {
-            x.min(hub.right().saturating_sub(self.port_width()))
-        }
+    /// Returns `true` if this fan would touch the bus of `other` if both buses were in one row.
+    fn overlaps_bus_of(&self, other: &Self) -> bool {
+        !other.is_straight() && widen(self.span()).intersects(other.span())
     }
 
-    /// Returns the left end of the hub. A label would hide the bend of its line if it began left of
-    /// its foot, so it stops there if that leaves the hub room for its `later_ports`.
-    fn leftmost_port_x(&self, lane: Rect, later_ports: u16) -> u16 {
-        if let (Shape::EndsInLabel { width, .. }, [foot]) = (self.shape, &self.feet[..]) {
-            let x = if foot.leeway.is_empty() { foot.x } else { foot.leeway.x + 1 };
-            let limit = if later_ports == 0 { lane.right() } else { self.hub.right() - 1 };
-            if faces(self.hub, x) && x + width + 2 * later_ports <= limit {
-                return x;
-            }
-        }
-        self.hub.x + 1
-    }
-
-    const fn port_width(&self) -> u16 {
-        match self.shape {
-            Shape::EndsInLabel { width, .. } => width,
-            Shape::MaySplit | Shape::OneFan => 1,
-        }
-    }
-}
-
-impl FanAtPort {
-    /// Slides the foot that is nearest the `label` to the port, or else just past the label.
-    ///
-    /// That makes the label's own line straight. Another fan does it only if it has fewer than two
-    /// `spare_rows`, and so can't lead its bus below the label.
-    fn with_feet_clear_of(mut self, label: Option<Rect>, spare_rows: u16) -> Self {
-        let Some(label) = label else {
-            return self;
-        };
-        let is_own_label = self.ends_in_label();
-        let is_blocked =
-            |foot: &Foot| spare_rows < 2 && widen(label).contains((foot.x, label.y).into());
-        let (foot, past_label) = if label.x < self.port_x {
-            (self.fan.feet.first_mut(), Some(label.right() + 1))
-        } else {
-            (self.fan.feet.last_mut(), None)
-        };
-        if let Some(foot) = foot.filter(|foot| is_own_label || is_blocked(foot)) {
-            foot.x =
-                chain([self.port_x], past_label).find(|&x| faces(foot.leeway, x)).unwrap_or(foot.x);
-        }
-        self
+    const fn has_wires(&self) -> bool {
+        !matches!(self.tree.kind, TreeKind::Delivered { has_trail: false, .. })
     }
 
     const fn ends_in_label(&self) -> bool {
-        matches!(self.fan.shape, Shape::EndsInLabel { .. })
+        matches!(self.tree.kind, TreeKind::Delivered { .. })
     }
 
-    fn is_straight(&self) -> bool {
-        self.fan.feet.iter().all(|foot| foot.x == self.port_x)
+    /// Returns the cells that the delivered label would cover in row 0, if this fan ends in it.
+    fn label(&self) -> Option<Rect> {
+        self.ends_in_label().then(|| Rect::new(self.port_x, 0, self.port_width(), 1))
     }
 
-    /// Returns the cells that the bus would cover in row 0.
-    fn span(&self) -> Rect {
-        let xs = chain(self.fan.feet.iter().map(|foot| foot.x), [self.port_x]);
-        xs.map(|x| Rect::new(x, 0, 1, 1)).reduce(Rect::union).unwrap_or_default()
-    }
-
-    const fn label_in_row(&self, y: u16) -> Option<Rect> {
-        match self.fan.shape {
-            Shape::EndsInLabel { width, .. } => Some(Rect::new(self.port_x, y, width, 1)),
-            Shape::MaySplit | Shape::OneFan => None,
+    const fn port_width(&self) -> u16 {
+        match self.tree.kind {
+            TreeKind::Delivered { min_width, .. } => min_width,
+            TreeKind::Replies | TreeKind::Requests | TreeKind::NewBroadcast => 1,
         }
+    }
+
+    /// Returns the `x` just past the port, or just past the label if the fan ends in one.
+    const fn port_end(&self) -> u16 {
+        self.port_x + self.port_width()
     }
 }
 
@@ -429,52 +552,82 @@ pub(super) fn cells_between(from: Position, to: Position) -> Vec<Position> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use TreeKind::{NewBroadcast, Replies, Requests};
 
-    /// Three hubs of 20 cells are above this lane, and its columns have their middles at 10, 30 and
-    /// 50.
+    /// Three hubs of 20 cells are above this lane. Its three columns have their middles at 10, 30 and
+    /// 50, and so the middle hub has its ports at 23 and 36.
     const LANE: Rect = Rect::new(0, 3, 60, 5);
 
-    fn tree(hub: u16, feet: &[u16], shape: Shape) -> Tree {
-        let feet = feet.iter().map(|&x| Foot { x, leeway: Rect::ZERO }).collect();
-        Tree { hub: Rect::new(20 * hub, 0, 20, 3), feet, shape }
+    fn tree(hub: u16, feet: &[u16], kind: TreeKind) -> Tree {
+        let column = |x: u16| Rect { x: x - x % 20, width: 20, ..LANE };
+        let feet = feet.iter().map(|&x| Foot { x, column: column(x), may_slide: false }).collect();
+        Tree { hub: Rect::new(20 * hub, 0, 20, 3), is_hub_alone: false, kind, feet }
     }
 
-    /// Returns `(port, depth of the bus, foot)` for each route, by foot.
-    fn routes(trees: &[Tree]) -> Option<Vec<(u16, u16, u16)>> {
-        let routes = route(LANE, trees, 1)?.routes.into_iter().sorted_by_key(|route| route.foot);
+    /// Returns `(port, depth of the bus, foot)` for each route, sorted by foot.
+    fn routes_with(plan: Plan, trees: &[Tree]) -> Option<Vec<(u16, u16, u16)>> {
+        let routes = route(LANE, trees, plan)?.routes.into_iter().sorted_by_key(|route| route.foot);
         Some(routes.map(|route| (route.port.x, route.bus_y - LANE.y, route.foot.x)).collect())
     }
 
-    #[test]
-    fn port_is_in_the_middle_half_of_its_hub_and_snaps_to_a_foot() {
-        let port_of = |hub, feet| routes(&[tree(hub, feet, Shape::MaySplit)]).map(|all| all[0].0);
-        assert_eq!(port_of(0, &[10, 30, 50]), Some(15));
-        assert_eq!(port_of(0, &[50]), Some(15));
-        assert_eq!(port_of(0, &[2]), Some(2));
-        assert_eq!(port_of(1, &[10, 32, 50]), Some(32));
+    fn routes(trees: &[Tree]) -> Option<Vec<(u16, u16, u16)>> {
+        routes_with(Plan::default(), trees)
     }
 
     #[test]
-    fn fan_splits_around_a_tree_in_its_middle_unless_it_has_to_stay_one() {
-        let around = |shape| routes(&[tree(1, &[10, 50], shape), tree(1, &[31], Shape::MaySplit)]);
-        assert_eq!(around(Shape::MaySplit), Some(vec![(25, 0, 10), (31, 0, 31), (35, 0, 50)]));
-        assert_eq!(around(Shape::OneFan), Some(vec![(27, 0, 10), (31, 0, 31), (27, 0, 50)]));
+    fn each_reply_takes_the_port_on_its_own_side_whatever_else_is_waiting() {
+        let expected = [(23, 0, 10), (30, 0, 30), (36, 0, 50)];
+        for subset in expected.into_iter().powerset() {
+            let feet = subset.iter().map(|(_, _, foot)| *foot).collect_vec();
+            assert_eq!(routes(&[tree(1, &feet, Replies)]), Some(subset));
+        }
+    }
+
+    #[test]
+    fn fan_takes_the_port_of_its_last_wire_unless_its_hub_is_alone_in_the_middle() {
+        let port_of = |tree| routes(&[tree]).map(|all| all[0].0);
+        for feet in [&[10, 30, 50][..], &[30, 50], &[50]] {
+            assert_eq!(port_of(tree(1, feet, Requests)), Some(36));
+        }
+        assert_eq!(
+            port_of(Tree { is_hub_alone: true, ..tree(1, &[10, 32, 50], Requests) }),
+            Some(32)
+        );
+    }
+
+    #[test]
+    fn requests_split_around_a_tree_in_their_middle_but_a_new_broadcast_does_not() {
+        let around = |kind| routes(&[tree(1, &[10, 50], kind), tree(1, &[31], Replies)]);
+        assert_eq!(around(Requests), Some(vec![(23, 0, 10), (31, 0, 31), (36, 0, 50)]));
+        assert_eq!(around(NewBroadcast), Some(vec![(36, 0, 10), (31, 0, 31), (36, 0, 50)]));
     }
 
     #[test]
     fn outer_wire_keeps_its_port_and_its_row_when_an_inner_one_is_added() {
-        let trees = [tree(0, &[50], Shape::MaySplit), tree(0, &[30], Shape::MaySplit)];
-        assert_eq!(routes(&trees[..1]), Some(vec![(15, 0, 50)]));
-        assert_eq!(routes(&trees), Some(vec![(11, 1, 30), (15, 0, 50)]));
+        let to_the_right = [tree(0, &[50], Requests), tree(0, &[30], Replies)];
+        assert_eq!(routes(&to_the_right[..1]), Some(vec![(16, 0, 50)]));
+        assert_eq!(routes(&to_the_right), Some(vec![(12, 1, 30), (16, 0, 50)]));
+        let to_the_left = [tree(2, &[10], Requests), tree(2, &[30], Replies)];
+        assert_eq!(routes(&to_the_left[..1]), Some(vec![(43, 0, 10)]));
+        assert_eq!(routes(&to_the_left), Some(vec![(43, 0, 10), (47, 1, 30)]));
     }
 
     #[test]
-    fn label_pushes_a_port_aside_until_the_hub_is_full() {
-        let beside_label = |width| {
-            let trail = tree(1, &[2], Shape::EndsInLabel { width, has_line: true });
-            routes(&[trail, tree(1, &[10, 50], Shape::OneFan)])
+    fn replies_from_one_side_share_an_arrowhead_only_if_the_plan_merges_them() {
+        let trees = [tree(0, &[6, 30, 50], Replies)];
+        assert_eq!(routes(&trees), Some(vec![(6, 0, 6), (12, 1, 30), (16, 0, 50)]));
+        let merged = routes_with(Plan { merges_fans: true, ..Plan::default() }, &trees);
+        assert_eq!(merged, Some(vec![(6, 0, 6), (16, 0, 30), (16, 0, 50)]));
+    }
+
+    #[test]
+    fn label_pushes_a_port_aside_only_if_its_minimum_width_does_not_fit() {
+        let beside_label = |min_width| {
+            let label = TreeKind::Delivered { min_width, preferred_width: 30, has_trail: true };
+            routes(&[tree(1, &[2], label), tree(1, &[50], Requests)])
         };
-        assert_eq!(beside_label(16), Some(vec![(21, 0, 2), (38, 1, 10), (38, 1, 50)]));
+        assert_eq!(beside_label(14), Some(vec![(21, 0, 2), (36, 0, 50)]));
+        assert_eq!(beside_label(16), Some(vec![(21, 0, 2), (38, 0, 50)]));
         assert_eq!(beside_label(17), None);
     }
 

@@ -7,42 +7,78 @@
 use itertools::Itertools;
 
 use super::arrangement::{Arrangement, Contents};
-use super::delivered::{self, Turn};
+use super::channel::Plan;
+use super::delivered;
 use super::lane::{Course, Lane, LaneMessage, TreeId};
 use super::stack::WantedLabel;
 use crate::tui::scene::picture::{Prominence, Stroke};
 
 /// In a lower lane, a bus would take the only row that a second label could have.
 const MIN_ROWS_FOR_BROADCAST_FIRST: u16 = 3;
+/// The cells of a hub that a label can't use if the hub also has a port: its two corners, the port,
+/// and the space between the label and the port.
+const WIDTH_FOR_A_PORT: u16 = 4;
 /// Two broadcasts to three acceptors. If a lane has more labels, and they have several hubs, only
 /// those that the narration is about get wires.
 const MAX_WIRES_OF_SEVERAL_HUBS: usize = 6;
 
-/// Grants as many claims as fit in `lane`. Returns `None` if it has no row even for dots.
+/// Grants as many claims as fit in `lane`. Returns `None` if the lane has no row even for dots.
 pub(super) fn arrange_by_importance<'a>(lane: &Lane<'a>) -> Option<Arrangement<'a>> {
-    use WaitingLabels::{MayMove, Stay};
+    use MayMove::{LabelsAndWires, Nothing, Wires};
     let mut granted = Granted::nothing(lane)?;
     let labels = wanted_labels(lane);
     let (highlighted, other_labels): (Vec<_>, Vec<_>) =
         labels.iter().partition(|label| label.message.view().prominence <= Prominence::Highlighted);
-    let delivered_label =
-        |turn| delivered::widths_to_claim(lane, turn).into_iter().map(Claim::DeliveredLabel);
+    let important = lane.delivered.filter(delivered::is_important);
+    let is_following_space = lane.picture.folds_crowds;
 
-    granted.claim(MayMove, highlighted.into_iter().map(Claim::Label));
-    granted.claim(MayMove, delivered_label(Turn::BeforeBroadcast));
-    granted.claim(MayMove, broadcast_ahead_of_other_labels(lane, &labels));
-    granted.claim(MayMove, delivered_label(Turn::BeforeLabels));
-    granted.claim(MayMove, other_labels.into_iter().map(Claim::Label));
-    granted.claim(
-        if lane.picture.folds_crowds { Stay } else { MayMove },
-        delivered_label(Turn::BeforeWires),
-    );
+    granted.claim(LabelsAndWires, highlighted.into_iter().map(Claim::Label));
+    granted.claim(LabelsAndWires, important.map(short_label));
+    granted.claim(LabelsAndWires, broadcast_ahead_of_other_labels(lane, &labels));
+    granted.claim(LabelsAndWires, important.and_then(complete_label));
+    granted.claim(LabelsAndWires, other_labels.into_iter().map(Claim::Label));
+    let for_delivered_label = if is_following_space { Wires } else { LabelsAndWires };
+    granted.claim(for_delivered_label, lane.delivered.into_iter().flat_map(label_before_wires));
     for (rank, wires) in wire_claims(&granted.arrangement) {
-        let is_main_event = matches!(rank, WireRank::NewBroadcast | WireRank::ImportantTrail);
-        granted.claim(if is_main_event { MayMove } else { Stay }, wires);
+        let may_move = match rank {
+            WireRank::NewBroadcast | WireRank::ImportantTrail => LabelsAndWires,
+            WireRank::RoutineTrail if is_following_space => Nothing,
+            _ => Wires,
+        };
+        granted.claim(may_move, wires);
     }
-    granted.claim(Stay, delivered_label(Turn::Last));
+    granted.claim(
+        Wires,
+        important.map(|message| Claim::DeliveredLabel(message.label.compact_width())),
+    );
     Some(granted.arrangement)
+}
+
+/// Returns the claim for a label of the `delivered` message such as `▲ A0 p1b(0.1,…A)`.
+fn short_label(delivered: LaneMessage<'_>) -> Claim<'_> {
+    Claim::DeliveredLabel(delivered.label.short_width())
+}
+
+/// Returns the claim for a label of the `delivered` message such as `▲ A0 p1b(0.1,⟨0.0,1,A⟩)`.
+///
+/// Returns `None` if that label would leave no room for a port at its hub, unless the user is reading
+/// a page or picking a message. It would take the place of all the hub's wires.
+fn complete_label(delivered: LaneMessage<'_>) -> Option<Claim<'_>> {
+    let width = delivered.label.min_complete_width();
+    let fills_hub = delivered.course() == Course::AtHub
+        && delivered.hub.is_some_and(|hub| width + WIDTH_FOR_A_PORT > hub.width);
+    (!(fills_hub && delivered.label.picture.folds_crowds)).then_some(Claim::DeliveredLabel(width))
+}
+
+/// Returns the claims that the label of the `delivered` message makes before any waiting wire. A
+/// routine delivery claims only enough for `▲A0 p1b`, so that its contents never displace a wire.
+fn label_before_wires(delivered: LaneMessage<'_>) -> Vec<Claim<'_>> {
+    let mut claims = vec![Claim::DeliveredLabel(delivered.label.min_uncut_width())];
+    if delivered.view().prominence <= Prominence::DeliveredByUser {
+        claims.push(short_label(delivered));
+        claims.extend(complete_label(delivered));
+    }
+    claims
 }
 
 /// Something to add to the [`Contents`] of a lane.
@@ -56,12 +92,16 @@ enum Claim<'a> {
     Broadcast(TreeId, Vec<WantedLabel<'a>>),
 }
 
-/// Whether a claim may push labels to other rows in free play, where they should stay put from step
-/// to step. On a page, it always may.
+/// What a claim may move in order to fit, among the things that have already been granted. This
+/// applies only in free play, where they should stay in place from step to step. In a lesson, a claim
+/// may move anything.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum WaitingLabels {
-    MayMove,
-    Stay,
+enum MayMove {
+    LabelsAndWires,
+    /// Wires may take a detour, but each label keeps its row.
+    Wires,
+    /// The claim may not cross a wire either.
+    Nothing,
 }
 
 /// The claims that have been granted so far, and their arrangement.
@@ -74,19 +114,34 @@ struct Granted<'l, 'a> {
 impl<'l, 'a> Granted<'l, 'a> {
     fn nothing(lane: &'l Lane<'a>) -> Option<Self> {
         let contents = Contents::default();
-        Some(Self { lane, arrangement: Arrangement::new(lane, &contents)?, contents })
+        Some(Self {
+            lane,
+            arrangement: Arrangement::new(lane, &contents, Plan::default())?,
+            contents,
+        })
     }
 
-    /// Grants each of the `claims` that still fits.
-    fn claim(&mut self, labels: WaitingLabels, claims: impl IntoIterator<Item = Claim<'a>>) {
-        let may_move = labels == WaitingLabels::MayMove || !self.lane.picture.mode.is_free_play();
+    /// Grants each of the `claims` that still fits, with the first plan for the wires that works.
+    fn claim(&mut self, may_move: MayMove, claims: impl IntoIterator<Item = Claim<'a>>) {
         for claim in claims {
             let contents = claim.added_to(self.contents.clone());
-            if let Some(arrangement) = Arrangement::new(self.lane, &contents)
-                && (may_move || arrangement.keeps_rows_of(&self.arrangement))
-            {
+            let plans = contents.plans(self.lane);
+            let mut arrangements =
+                plans.filter_map(|plan| Arrangement::new(self.lane, &contents, plan));
+            if let Some(arrangement) = arrangements.find(|new| self.allows(new, may_move)) {
                 (self.contents, self.arrangement) = (contents, arrangement);
             }
+        }
+    }
+
+    /// Returns `true` if the `new` arrangement differs from the current one only in what `may_move`.
+    fn allows(&self, new: &Arrangement<'_>, may_move: MayMove) -> bool {
+        let current = &self.arrangement;
+        match may_move {
+            _ if !self.lane.picture.mode.is_free_play() => true,
+            MayMove::LabelsAndWires => true,
+            MayMove::Wires => new.keeps_rows_of(current),
+            MayMove::Nothing => new.keeps_rows_of(current) && new.keeps_wires_of(current),
         }
     }
 }

@@ -9,13 +9,13 @@
 //!     a reply, at its hub               a request, in its column
 //! ```
 //!
-//! The label first [claims a width](widths_to_claim). Once everything else has a place, it grows
-//! into the room that is left.
+//! The label adapts to the wires of the waiting messages. It claims only the width that it can't do
+//! without. Once everything else has a place, it grows into the room that is left.
 
 use itertools::{Itertools, chain};
 use ratatui::layout::{Margin, Position, Rect};
 
-use super::channel::{grow_right, middle, widen};
+use super::channel::{TreeKind, grow_right, middle, widen};
 use super::labels::{MessageLabel, PlacedLabel};
 use super::lane::{Course, Lane, LaneMessage};
 use super::stack::LabelSpot;
@@ -28,43 +28,6 @@ const GAP_BEFORE_WIRE: u16 = 4;
 /// How far "delivered" stays from other labels if it is apart from its own. Any closer, it would
 /// read as their first word.
 const MARGIN_AROUND_LOOSE_TAG: Margin = Margin::new(8, 0);
-
-/// The points in the order of claims at which the label may ask for more room.
-#[derive(Clone, Copy)]
-pub(super) enum Turn {
-    BeforeBroadcast,
-    BeforeLabels,
-    BeforeWires,
-    Last,
-}
-
-/// Returns the widths that the label of the delivered message of `lane` claims at `turn`.
-///
-/// | Width | Example | A milestone's or a page's | Picked by hand | Routine |
-/// |---|---|---|---|---|
-/// | uncut | `▲A0 p1b` | before wires | before wires | before wires |
-/// | short | `▲ A0 p1b(0.1,…A)` | before the broadcast | before wires | last |
-/// | complete | `▲ A0 p1b(0.1,⟨0.0,1,A⟩)` | before labels | before wires | last |
-/// | compact | `▲ A0 p1b(0.1,[⟨0.0,1,A⟩])` | last | last | last |
-///
-/// So a routine delivery gives up its contents before a waiting message gives up its wire.
-pub(super) fn widths_to_claim(lane: &Lane<'_>, turn: Turn) -> Vec<u16> {
-    let Some(message @ LaneMessage { label, .. }) = &lane.delivered else {
-        return Vec::new();
-    };
-    match turn {
-        Turn::BeforeBroadcast | Turn::BeforeLabels if !is_important(message) => Vec::new(),
-        Turn::BeforeBroadcast => vec![label.short_width()],
-        Turn::BeforeLabels => vec![label.min_complete_width()],
-        Turn::BeforeWires if message.view().prominence > Prominence::DeliveredByUser => {
-            vec![label.min_uncut_width()]
-        }
-        Turn::BeforeWires => {
-            vec![label.min_uncut_width(), label.short_width(), label.min_complete_width()]
-        }
-        Turn::Last => vec![label.short_width(), label.min_complete_width(), label.compact_width()],
-    }
-}
 
 /// Returns `true` if waiting labels make way for the label of the `delivered` message.
 pub(super) fn is_important(delivered: &LaneMessage<'_>) -> bool {
@@ -97,6 +60,12 @@ impl<'a> DeliveredLabel<'a> {
         let area = Rect::new(x, row.y, width, 1).intersection(lane.area);
         (x >= message.column.area.x).then_some(Self { message, width, area_in_column: Some(area) })
     }
+
+    /// Describes a label at its hub to the router.
+    pub(super) fn tree_kind(self, has_trail: bool) -> TreeKind {
+        let preferred_width = self.message.label.compact_width();
+        TreeKind::Delivered { min_width: self.width, preferred_width, has_trail }
+    }
 }
 
 /// Returns the left edge of the column, where the trail can pass the waiting labels. With the column
@@ -114,13 +83,19 @@ fn x_in_column(lane: &Lane<'_>, message: &LaneMessage<'_>) -> u16 {
 /// Words the label in `spot`, which grows toward the lane's other `texts` and `wires`.
 pub(super) fn place_label(spot: &LabelSpot<'_>, texts: &[Rect], wires: &[Rect]) -> PlacedLabel {
     let own_bend = spot.route.map(|trail| trail.segments()[2]);
-    let wires_ahead = wires.iter().filter(|wire| wire.x > spot.area.x);
-    let obstacles = chain!(
-        chain(texts, &own_bend).map(|area| widen(*area)),
-        wires_ahead.map(|wire| wire.outer(Margin::new(GAP_BEFORE_WIRE, 0))),
-    );
+    let grown_up_to_wires = |gap| {
+        let wires_ahead = wires.iter().filter(|wire| wire.x > spot.area.x);
+        let obstacles = chain!(
+            chain(texts, &own_bend).map(|area| widen(*area)),
+            wires_ahead.map(|wire| wire.outer(Margin::new(gap, 0))),
+        );
+        grow_right(spot.area, spot.message.column.lane, obstacles)
+    };
     let label = MessageLabel { relies_on_wire: spot.route.is_some(), ..spot.message.label };
-    label.place(grow_right(spot.area, spot.message.column.lane, obstacles))
+    // The contents may come right up to a wire, but anything optional keeps its distance.
+    let room_for_contents = grown_up_to_wires(1).width.min(label.compact_width());
+    let width = grown_up_to_wires(GAP_BEFORE_WIRE).width.max(room_for_contents);
+    label.place(Rect { width, ..spot.area })
 }
 
 /// If the `label` in `spot` has no room for "delivered", returns a place for that word: on the trail

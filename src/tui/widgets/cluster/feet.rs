@@ -15,7 +15,7 @@
 use itertools::Itertools;
 use ratatui::layout::Rect;
 
-use super::channel::{Foot, Shape, Tree, faces, middle};
+use super::channel::{Foot, Tree, TreeKind, faces, middle};
 use super::delivered::DeliveredLabel;
 use super::lane::{Course, LaneMessage, TreeId};
 
@@ -39,14 +39,13 @@ impl<'a> Feet<'a> {
                 self.members(index).map(|member| self.foot(member, index)).collect();
             let feet = feet?.into_iter().sorted_by_key(|foot| foot.x).dedup().collect();
             let is_new_broadcast = self.members(index).any(LaneMessage::is_in_new_broadcast);
-            let shape = match id.course {
-                Course::AtHub => {
-                    Shape::EndsInLabel { width: self.delivered?.width, has_line: true }
-                }
-                Course::FromHub if is_new_broadcast => Shape::OneFan,
-                Course::FromHub | Course::ToHub => Shape::MaySplit,
+            let kind = match id.course {
+                Course::AtHub => self.delivered?.tree_kind(true),
+                Course::FromHub if is_new_broadcast => TreeKind::NewBroadcast,
+                Course::FromHub => TreeKind::Requests,
+                Course::ToHub => TreeKind::Replies,
             };
-            trees.push(Tree { hub: id.hub, feet, shape });
+            trees.push(Tree { hub: id.hub, is_hub_alone: id.is_hub_alone, kind, feet });
         }
         trees.extend(self.label_without_trail());
         Some(trees)
@@ -55,17 +54,14 @@ impl<'a> Feet<'a> {
     /// Returns a tree that puts the label where its sender's column begins, or else where its hub
     /// does.
     fn label_without_trail(&self) -> Option<Tree> {
-        let DeliveredLabel { message, width, area_in_column } = self.delivered?;
+        let label @ DeliveredLabel { message, area_in_column, .. } = self.delivered?;
         if area_in_column.is_some() || !self.messages.contains(&(message, None)) {
             return None;
         }
         let (hub, [left_edge, _]) = (message.hub?, message.column.edges());
         let x = if faces(hub, left_edge) { left_edge } else { hub.x + 1 };
-        Some(Tree {
-            hub,
-            feet: vec![fixed(x)],
-            shape: Shape::EndsInLabel { width, has_line: false },
-        })
+        let foot = Foot { x, column: message.column.area, may_slide: false };
+        Some(Tree { hub, is_hub_alone: false, kind: label.tree_kind(false), feet: vec![foot] })
     }
 
     fn members(&self, tree: usize) -> impl Iterator<Item = &LaneMessage<'a>> {
@@ -75,6 +71,7 @@ impl<'a> Feet<'a> {
     fn foot(&self, message: &LaneMessage<'_>, tree: usize) -> Option<Foot> {
         let (column, edges @ [left_edge, right_edge]) =
             (message.column.area, message.column.edges());
+        let fixed = |x| Foot { x, column, may_slide: false };
         // The label of a delivered request starts with the arrowhead at its foot.
         if let Some(DeliveredLabel { message: request, area_in_column: Some(label), .. }) =
             self.delivered
@@ -93,7 +90,8 @@ impl<'a> Feet<'a> {
             let makes_room = is_trail && self.messages.len() > 1 && faces(message.hub?, left_edge);
             return Some(Foot {
                 x: if makes_room { left_edge } else { middle(column) },
-                leeway: column,
+                column,
+                may_slide: true,
             });
         }
         if column.height < MIN_ROWS_TO_PASS_A_LABEL && !is_trail {
@@ -111,8 +109,4 @@ impl<'a> Feet<'a> {
         let index = from_left.map(|(_, tree)| tree).unique().position(|other| other == tree)?;
         edges.get(index).copied().map(fixed)
     }
-}
-
-const fn fixed(x: u16) -> Foot {
-    Foot { x, leeway: Rect::ZERO }
 }

@@ -35,6 +35,8 @@ pub(super) struct LaneMessage<'a> {
     pub(super) label: MessageLabel<'a>,
     pub(super) column: LaneColumn,
     pub(super) hub: Option<Rect>,
+    /// Whether the hub is the only box in its row.
+    is_hub_alone: bool,
     /// Its rank by age, from 0 for the oldest. No two messages have the same.
     pub(super) age_rank: usize,
 }
@@ -43,6 +45,7 @@ pub(super) struct LaneMessage<'a> {
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct TreeId {
     pub(super) hub: Rect,
+    pub(super) is_hub_alone: bool,
     pub(super) course: Course,
     rejection: Option<Rejection>,
 }
@@ -109,7 +112,9 @@ impl<'a> LaneMessage<'a> {
                 picture: layout.picture,
                 relies_on_wire: false,
             };
-            Some(Self { label, column, hub, age_rank })
+            let in_row_of_hub =
+                layout.nodes.iter().filter(|node| hub.is_some_and(|hub| node.box_area.y == hub.y));
+            Some(Self { label, column, hub, is_hub_alone: in_row_of_hub.count() <= 1, age_rank })
         })
     }
 
@@ -132,7 +137,12 @@ impl<'a> LaneMessage<'a> {
     /// Returns the tree of its wire, or `None` if it has no hub or the picture gives it no wire.
     pub(super) fn tree(&self) -> Option<TreeId> {
         self.stroke()?;
-        Some(TreeId { hub: self.hub?, course: self.course(), rejection: self.view().rejection })
+        Some(TreeId {
+            hub: self.hub?,
+            is_hub_alone: self.is_hub_alone,
+            course: self.course(),
+            rejection: self.view().rejection,
+        })
     }
 
     /// Returns `true` if a leader has just sent it to an acceptor, and it may have a wire.

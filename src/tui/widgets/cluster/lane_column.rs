@@ -161,13 +161,6 @@ impl LaneColumn {
         rows
     }
 
-    /// Returns how many rows stay empty across from the box if `count` labels fill the column.
-    pub(super) fn rows_left_at_far_side(self, count: usize) -> u16 {
-        let filled = self.rows_in_filling_order().into_iter().take(count);
-        let is_empty = |row: &Rect| filled.clone().all(|other| other != *row);
-        self.rows().into_iter().rev().take_while(is_empty).count() as u16
-    }
-
     /// Like [`Self::rows`], but labels first take the inner rows, then the one next to the box,
     /// which is for arrowheads, and last the farthest, which are for buses.
     pub(super) fn rows_in_filling_order(self) -> Vec<Rect> {
