@@ -7,6 +7,9 @@ use itertools::{Itertools, iproduct};
 use paxoscope::engine::protocol::{Cluster, ProcessId};
 use paxoscope::engine::sim::Envelope;
 use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::timeline::anchor_in_flight;
+use paxoscope::lesson::built_in_lessons;
+use paxoscope::lesson::format::{Page, PageKind};
 use paxoscope::tui::app::Session;
 use paxoscope::tui::scene::Scene;
 use paxoscope::tui::widgets::{DisplayOptions, buffer_to_string, render_cluster_to_fit};
@@ -563,4 +566,50 @@ fn waiting_wire_seldom_changes_its_port_in_random_takeovers_and_duels() {
     }
     // A fan has to split when one of its messages is delivered, so some moves remain.
     assert!(steps_with_a_move * 5 < steps, "{steps_with_a_move} of {steps}");
+}
+
+/// Returns `true` if the `label` of `message` is in the column of the box at which the message waits,
+/// and no bus runs between the two.
+fn stands_at_its_box(screen: &DrawnScreen, message: &Envelope, label: Rect) -> bool {
+    let Some((_, node)) = screen.nodes().find(|(id, _)| *id == anchor_in_flight(message)) else {
+        return false;
+    };
+    let between = if label.y < node.y { label.bottom()..node.y } else { node.bottom()..label.y };
+    let is_in_between =
+        |cell: &Position| between.contains(&cell.y) && (label.x..label.right()).contains(&cell.x);
+    (node.x..node.right()).contains(&label.x) && !screen.lane_cells("─━╍").iter().any(is_in_between)
+}
+
+#[test]
+fn each_numbered_label_in_a_task_has_a_wire_or_names_its_receiver_or_stands_at_its_box() {
+    let (mut labels, mut problems) = (0, Vec::new());
+    for lesson in built_in_lessons() {
+        let is_task = |page: &Page| matches!(page.kind, PageKind::Task { .. });
+        for number in lesson.pages.iter().positions(is_task).map(|index| index + 1) {
+            let mut tui = page(&lesson.id, number);
+            // Page Down leads to the task, and then plays its solution one step at a time.
+            tui.press_until("page-down", 20, Tui::is_in_task);
+            while tui.is_in_task() && tui.frame().page == number {
+                let (screen, wired) = (DrawnScreen::of(&tui), assert_wires_are_true(&tui));
+                let digits = screen.digits();
+                for (message, area) in screen.labels().filter(|(sent, _)| digits.contains_key(sent))
+                {
+                    let names_receiver = screen.text_in(area).contains(&format!("→{}", message.to));
+                    if !(wired.contains(message)
+                        || names_receiver
+                        || stands_at_its_box(&screen, message, area))
+                    {
+                        problems.push(format!(
+                            "{}/{number}, digit {}:\n{screen}",
+                            lesson.id, digits[message]
+                        ));
+                    }
+                    labels += 1;
+                }
+                tui.press("page-down");
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+    assert!(labels > 200, "{labels}");
 }

@@ -16,7 +16,7 @@ use itertools::{Itertools, chain};
 use ratatui::layout::{Margin, Position, Rect};
 
 use super::channel::{TreeKind, grow_right, middle, widen};
-use super::labels::{MessageLabel, PlacedLabel};
+use super::labels::{MessageLabel, PlacedLabel, WireState};
 use super::lane::{Course, Lane, LaneMessage};
 use super::stack::LabelSpot;
 use crate::tui::scene::picture::Prominence;
@@ -91,7 +91,8 @@ pub(super) fn place_label(spot: &LabelSpot<'_>, texts: &[Rect], wires: &[Rect]) 
         );
         grow_right(spot.area, spot.message.column.lane, obstacles)
     };
-    let label = MessageLabel { relies_on_wire: spot.route.is_some(), ..spot.message.label };
+    let wire = if spot.route.is_some() { WireState::ShowsEnds } else { WireState::Ignored };
+    let label = MessageLabel { wire, ..spot.message.label };
     // The contents may come right up to a wire, but anything optional keeps its distance.
     let room_for_contents = grown_up_to_wires(1).width.min(label.compact_width());
     let width = grown_up_to_wires(GAP_BEFORE_WIRE).width.max(room_for_contents);

@@ -90,8 +90,18 @@ pub(super) struct MessageLabel<'a> {
     pub(super) anchor: ProcessId,
     pub(super) direction: Direction,
     pub(super) picture: &'a ClusterPicture<'a>,
-    /// Whether a wire shows the message's ends and direction, so that the label need not.
-    pub(super) relies_on_wire: bool,
+    pub(super) wire: WireState,
+}
+
+/// Whether a label can leave it to a wire to show where its message is going.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum WireState {
+    /// The label names the ends of its message as far as it has room.
+    Ignored,
+    /// A wire shows the ends and the direction of the message, so the label need not.
+    ShowsEnds,
+    /// The label has no wire although others do, so it has to name its receiver.
+    Missing,
 }
 
 /// A label with its text and its place.
@@ -123,6 +133,8 @@ enum NamedEnds {
     Both,
     /// `L0 p1a(0.0)`
     Sender,
+    /// `→A0 p1a(0.0)`
+    Receiver,
     /// `p1a(0.0)`
     Neither,
 }
@@ -415,21 +427,23 @@ impl MessageLabel<'_> {
 
     /// Returns the ways to name the ends of the message, the most explicit first.
     fn ends_to_try(self) -> &'static [NamedEnds] {
-        use NamedEnds::{Both, Neither, Sender};
+        use NamedEnds::{Both, Neither, Receiver, Sender};
         let is_at_receiver = self.anchor == self.message.envelope.to;
         if self.message.is_just_delivered() {
             // A reply has left its sender's column, and may now stand above another acceptor.
-            let may_omit_sender = self.relies_on_wire && is_at_receiver;
+            let may_omit_sender = self.wire == WireState::ShowsEnds && is_at_receiver;
             return if may_omit_sender { &[Both, Sender, Neither] } else { &[Both, Sender] };
         }
         if self.message.is_held() && !is_at_receiver {
             // Always name the receiver, because that is the process that the message can't reach.
             return &[Both];
         }
-        if self.relies_on_wire {
-            return &[Neither];
+        match self.wire {
+            WireState::ShowsEnds => &[Neither],
+            WireState::Missing => &[Both, Receiver],
+            WireState::Ignored if is_at_receiver => &[Both, Sender, Neither],
+            WireState::Ignored => &[Both, Neither],
         }
-        if is_at_receiver { &[Both, Sender, Neither] } else { &[Both, Neither] }
     }
 
     fn shortest_ends(self) -> NamedEnds {
@@ -443,6 +457,7 @@ impl MessageLabel<'_> {
         let body = match wording.ends {
             NamedEnds::Both => format!("{from}→{to} {contents}"),
             NamedEnds::Sender => format!("{from} {contents}"),
+            NamedEnds::Receiver => format!("→{to} {contents}"),
             NamedEnds::Neither => contents,
         };
 
@@ -505,7 +520,7 @@ impl MessageLabel<'_> {
         match self.message.state {
             MessageState::JustLost => "⊘".to_owned(),
             MessageState::JustDelivered => large.to_string(),
-            MessageState::Deliverable if self.relies_on_wire => String::new(),
+            MessageState::Deliverable if self.wire == WireState::ShowsEnds => String::new(),
             // In a narrow label, the cross replaces the arrowhead.
             MessageState::Deliverable if is_rejection && wording.ends == NamedEnds::Neither => {
                 String::new()

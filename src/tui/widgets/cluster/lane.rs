@@ -8,7 +8,7 @@ use itertools::Itertools;
 use ratatui::layout::Rect;
 use rustc_hash::FxHashMap;
 
-use super::labels::MessageLabel;
+use super::labels::{MessageLabel, WireState};
 use super::lane_column::LaneColumn;
 use super::layout::ClusterLayout;
 use crate::engine::protocol::ProcessId;
@@ -110,7 +110,7 @@ impl<'a> LaneMessage<'a> {
                 anchor: column.process,
                 direction: column.direction_of(message.envelope),
                 picture: layout.picture,
-                relies_on_wire: false,
+                wire: WireState::Ignored,
             };
             let in_row_of_hub =
                 layout.nodes.iter().filter(|node| hub.is_some_and(|hub| node.box_area.y == hub.y));

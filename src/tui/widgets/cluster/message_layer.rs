@@ -32,7 +32,7 @@ use super::channel::{grow_right, middle, widen};
 use super::claims::arrange_by_importance;
 use super::delivered;
 use super::dots::{DotFormat, DotRow};
-use super::labels::{Direction, MessageLabel, PlacedLabel};
+use super::labels::{Direction, MessageLabel, PlacedLabel, WireState};
 use super::lane::Lane;
 use super::layout::ClusterLayout;
 use super::stack::{DotSpot, LabelSpot};
@@ -115,10 +115,7 @@ fn centered<'a>(spot: &LabelSpot<'a>, labels: &[LabelSpot<'a>]) -> LabelSpot<'a>
 fn place_label(spot: &LabelSpot<'_>, spots: &[&LabelSpot<'_>], dots: &[Rect]) -> PlacedLabel {
     let (label, column) = (spot.message.label, spot.message.column);
     let others = spots.iter().filter(|other| other.message != spot.message);
-    // A tag such as "next" may spill into the next column.
-    let room = if label.tag().is_empty() {
-        spot.area
-    } else {
+    let room_beyond_column = || {
         let wires = spots.iter().filter_map(|other| Wire::new(other, other.area));
         let areas = chain!(
             others.clone().map(|other| other.area),
@@ -127,7 +124,22 @@ fn place_label(spot: &LabelSpot<'_>, spots: &[&LabelSpot<'_>], dots: &[Rect]) ->
         );
         grow_right(spot.area, column.lane, areas.map(widen))
     };
-    let placed = label.place(room);
+
+    // Among other messages' wires, the position of a label doesn't show where it is going. A student
+    // has to know that, so the label may extend into the next column to name its receiver.
+    let lacks_wire = spot.route.is_none()
+        && others.clone().any(|other| other.route.is_some() && other.message.view().is_in_flight());
+    if lacks_wire && label.picture.mode.is_task() && label.digit().is_some() {
+        let (named, room) =
+            (MessageLabel { wire: WireState::Missing, ..label }, room_beyond_column());
+        // The space after the arrowhead can be left out.
+        if named.essential_width() - 1 <= room.width {
+            return named.place(room);
+        }
+    }
+
+    // A tag such as "next" may extend into the next column too.
+    let placed = label.place(if label.tag().is_empty() { spot.area } else { room_beyond_column() });
 
     // On a page, a label that has a wire to itself drops what the wire shows. A user who picks
     // messages looks for them by name, so their labels never change.
@@ -139,7 +151,7 @@ fn place_label(spot: &LabelSpot<'_>, spots: &[&LabelSpot<'_>], dots: &[Rect]) ->
     if label.picture.mode.is_interactive() || !is_alone || !has_plain_wire {
         return placed;
     }
-    let mut shorter = MessageLabel { relies_on_wire: true, ..label }.place(placed.area);
+    let mut shorter = MessageLabel { wire: WireState::ShowsEnds, ..label }.place(placed.area);
     shorter.area.x = middle(column.area).saturating_sub(shorter.area.width / 2);
     shorter.area = shorter.area.clamp(placed.area);
     shorter

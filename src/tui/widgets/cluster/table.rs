@@ -20,7 +20,7 @@ use ratatui::widgets::Widget;
 
 use super::dots::{DotFormat, Dots};
 use super::fields::StyledField;
-use super::labels::{Direction, MessageLabel};
+use super::labels::{Direction, MessageLabel, WireState};
 use super::node::{fill_as_crashed, process_name_span, tally_line};
 use crate::engine::narration::ProcessGroup;
 use crate::engine::protocol::ProcessId;
@@ -391,7 +391,7 @@ impl<'a> CellMessages<'a> {
                 Direction::Right
             },
             picture,
-            relies_on_wire: false,
+            wire: WireState::Ignored,
         };
         // List a delivered message only if it is highlighted or takes no room from a field.
         let is_listed = |label: &MessageLabel<'_>| {
