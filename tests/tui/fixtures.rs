@@ -338,8 +338,10 @@ impl DrawnScreen {
     }
 
     fn labels_and_dots(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
-        self.clicks.iter().filter_map(|(area, target)| match target {
-            ClickTarget::Message(envelope) => Some((envelope, *area)),
+        // The digit before a dot can be clicked too, but it is not another drawing of the message.
+        let is_digit_of_dot = |area: Rect| area.width == 1 && !self.is_dot(area);
+        self.clicks.iter().filter_map(move |(area, target)| match target {
+            ClickTarget::Message(envelope) if !is_digit_of_dot(*area) => Some((envelope, *area)),
             _ => None,
         })
     }

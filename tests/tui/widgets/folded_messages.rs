@@ -270,3 +270,12 @@ fn late_rejections_in_a_duel_do_not_hide_the_live_broadcast() {
         assert!(broadcast.iter().all(|sent| screen.message_label(sent).is_some()), "{screen}");
     }
 }
+
+#[test]
+fn click_on_the_digit_of_a_dot_delivers_its_message() {
+    let mut tui = sandbox();
+    tui.press("v space space");
+    let mut by_key = sandbox();
+    by_key.press("v space space 1");
+    assert_eq!(tui.click_on("1●").run_tree().actions(), by_key.run_tree().actions());
+}

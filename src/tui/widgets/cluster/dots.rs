@@ -165,9 +165,10 @@ impl<'a> DotRow<'a> {
                 self.push_text(" ");
             }
             let style = if group[0].picture.mode.is_task() { KEYCAP } else { PLAIN };
-            self.pieces.extend(
-                group[0].digit().map(|digit| (Span::styled(digit.to_string(), style), None)),
-            );
+            if let Some(digit) = group[0].digit() {
+                let keycap = Span::styled(digit.to_string(), style);
+                self.pieces.push((keycap, Some(group[0].message.envelope)));
+            }
             // The message that the digit delivers keeps its dot, even if the rest become `+7`.
             self.push_dots(&group[..1], format);
             self.push_dots(&group[1..], format);
