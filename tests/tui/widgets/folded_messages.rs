@@ -5,7 +5,7 @@
 //! *digit* is the key that delivers the message.
 
 use itertools::Itertools;
-use paxoscope::engine::protocol::ProcessId;
+use paxoscope::engine::protocol::{Cluster, ProcessId};
 use paxoscope::engine::timeline::anchor_in_flight;
 use paxoscope::tui::app::Session;
 use paxoscope::tui::scene::picture::{MessageState, Prominence};
@@ -278,4 +278,15 @@ fn click_on_the_digit_of_a_dot_delivers_its_message() {
     let mut by_key = sandbox();
     by_key.press("v space space 1");
     assert_eq!(tui.click_on("1●").run_tree().actions(), by_key.run_tree().actions());
+}
+
+#[test]
+fn label_without_room_for_its_contents_is_not_cut_off() {
+    let mut tui = Tui::sandbox(Cluster::new_colocated(5, 2));
+    for _ in 0..30 {
+        let screen = DrawnScreen::of(tui.press("space"));
+        for (_, label) in screen.labels() {
+            assert!(!screen.text_in(label).ends_with('…'), "{screen}");
+        }
+    }
 }

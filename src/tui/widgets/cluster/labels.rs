@@ -310,7 +310,9 @@ impl MessageLabel<'_> {
                 return text;
             }
         }
-        truncate(&self.text(self.shortest_wording()), width)
+        // The kind alone is easier to read than contents that are cut off.
+        let kind_only = Wording { contents: Contents::KindOnly, ..self.shortest_wording() };
+        truncate(&self.text(kind_only), width)
     }
 
     /// Returns the columns that `wording` must leave free. A label that fills its room runs into
