@@ -8,8 +8,8 @@
 //! network.
 
 use super::diagnosis::root_waits_of_client;
-use super::{Action, ClientRequest, WaitCause, WaitForReply, World};
-use crate::engine::protocol::{ClientId, Leader, LeaderId, P2aRule, Phase};
+use super::{Action, AwaitedReply, ClientRequest, WaitCause, WaitForReply, World};
+use crate::engine::protocol::{ClientId, Leader, LeaderId, OnLowerP2b, P2aRule, PValue, Phase};
 
 /// Returns the action that keeps the cluster going, assuming that no message is deliverable.
 ///
@@ -20,10 +20,14 @@ pub(crate) fn action_when_nothing_is_deliverable(
     submission_mode: CommandSubmissionMode,
     leader_that_just_pinged: Option<LeaderId>,
 ) -> Option<Action> {
-    if let Some(action) = resend_of_missed_p1a(world) {
+    let wait = WaitForReply::quickest_to_end(world);
+    // Resend a missed `p1a` only after the retransmissions that don't depend on it. Otherwise a lost
+    // `p2a` would seem to require another phase 1.
+    let can_p1a_wait = wait.as_ref().is_some_and(|wait| ends_by_retransmission_alone(world, wait));
+    if !can_p1a_wait && let Some(action) = resend_of_missed_p1a(world) {
         return Some(action);
     }
-    let retry_or_election = match WaitForReply::quickest_to_end(world).map(|wait| wait.cause) {
+    let retry_or_election = match wait.map(|wait| wait.cause) {
         Some(WaitCause::LateOrLost(retry)) => Some(retry),
         Some(WaitCause::AwaitingTakeoverBy(leader)) => {
             Some(next_action_toward_election(world, leader, leader_that_just_pinged))
@@ -47,6 +51,40 @@ pub(crate) fn election_step_if_leaderless(
 ) -> Option<Action> {
     let candidate = next_candidate(world)?;
     Some(next_action_toward_election(world, candidate, leader_that_just_pinged))
+}
+
+/// Returns `true` if a retransmission can end `wait`, even while some acceptors have yet to get the
+/// `p1a` that they missed.
+fn ends_by_retransmission_alone(world: &World, wait: &WaitForReply) -> bool {
+    // With this option, one rejection by such an acceptor would make a commander exit.
+    if world.context().options.lower_p2b == OnLowerP2b::Exit {
+        return false;
+    }
+    if !matches!(wait.cause, WaitCause::LateOrLost(_)) {
+        return false;
+    }
+    match wait.awaited {
+        AwaitedReply::Votes(pvalue) => has_quorum_without_missed_p1a(world, pvalue),
+        AwaitedReply::Promises(_) | AwaitedReply::Decision(_) | AwaitedReply::Response(_) => true,
+    }
+}
+
+/// Returns `true` if the commander of `pvalue` can do without the acceptors that missed its
+/// leader's `p1a`. The other acceptors that it reaches then either complete its quorum or preempt
+/// the leader.
+fn has_quorum_without_missed_p1a(world: &World, pvalue: PValue) -> bool {
+    let leader = pvalue.ballot.leader;
+    let Some(commander) = world.leader_state(leader).commanders.get(&pvalue) else {
+        return false;
+    };
+    let of_no_help = commander.waitfor.filter(|id| {
+        !world.can_exchange_messages(leader, id) || world.promised_ballot(id) < Some(pvalue.ballot)
+    });
+    // A bug that was just enabled may have shrunk the quorum to the votes already counted. The
+    // commander still needs one more vote, because only then does it check the quorum again.
+    let can_get_reply = of_no_help != commander.waitfor;
+    let quorum = commander.quorum(world.context());
+    can_get_reply && quorum.with_replies_from_all_except(of_no_help).is_reached()
 }
 
 /// Returns the action that repeats an active leader's `p1a` for an acceptor that missed it. Under

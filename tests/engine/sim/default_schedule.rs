@@ -160,6 +160,42 @@ fn acceptor_that_missed_the_p1a_gets_it_again() {
 }
 
 #[test]
+fn lost_message_is_resent_before_the_p1a_of_an_acceptor_that_is_not_needed() {
+    for (loss, retransmission) in [
+        ("drop L0>A0", "resend L0"),
+        ("deliver L0>A0; drop A0>L0", "resend L0"),
+        // A0's vote still counts after its crash, so L0 needs only the vote of A1.
+        ("phase2 L0 A0; crash A0; drop L0>A1", "resend L0"),
+        ("phase2 L0 A0 A1; drop L0>R0", "resend R0"),
+    ] {
+        let mut run = before_phase2_without_a2("ignore");
+        run.apply_line(loss).unwrap();
+        let steps = complete_commands(&mut run, 1);
+        assert_eq!(steps, [retransmission, "resend L0 A2"], "{loss}");
+    }
+}
+
+#[test]
+fn missed_p1a_is_resent_first_if_a_rejection_would_make_the_commander_exit() {
+    let mut run = before_phase2_without_a2("exit");
+    run.apply_line("drop L0>A0; drop L0>A2").unwrap();
+    assert_eq!(complete_commands(&mut run, 1), ["resend L0 A2", "resend L0"]);
+}
+
+/// Returns a run in which A2 has missed L0's p1a, and L0 has just sent its p2a messages.
+fn before_phase2_without_a2(lower_p2b: &str) -> RunTree {
+    let mut run = new_run(2);
+    for line in [
+        &format!("option lower_p2b {lower_p2b}"),
+        "elect L0; phase1 L0 A0 A1; drop L0>A2",
+        "put k v; deliver C0>R0; deliver R0>L0",
+    ] {
+        run.apply_line(line).unwrap();
+    }
+    run
+}
+
+#[test]
 fn commander_that_exits_without_a_decision_is_diagnosed() {
     let mut run = after_missed_p1a("exit");
     follow_schedule(&mut run, CommandSubmissionMode::Manual, |_| false);

@@ -182,3 +182,15 @@ fn replica_that_learns_a_lost_decision_again_performs_nothing() {
 fn resend_counts_the_receivers_that_have_no_box() {
     slide(11, 1).press("d 1 space").shows("resends p1a(0.1) to 3 nodes.");
 }
+
+#[test]
+fn slide_gets_its_command_chosen_without_a_p1a_after_a_phase_2_message_is_lost() {
+    for number in 16..=18 {
+        let mut tui = slide(number, 1);
+        tui.press("d enter").press_until("space", 20, |tui| {
+            let screen = tui.text();
+            assert!(!screen.contains("p1a("), "{screen}");
+            screen.contains("A is chosen")
+        });
+    }
+}
