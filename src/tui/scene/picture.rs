@@ -247,8 +247,11 @@ pub struct MessageView<'a> {
 /// How a rejection is marked. `Display` gives the note that follows the message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rejection {
-    /// It rejects this ballot, and is news to the leader. It is red.
+    /// It rejects this ballot, and carries a higher one that is news to the leader. It is red.
     Awaited(Ballot),
+    /// It rejects this ballot, but carries a lower one, because the acceptor has missed or forgotten
+    /// the p1a. It can't preempt the leader, so it is gray.
+    LowerBallot(Ballot),
     /// It can't preempt the leader: its scout or commander has exited, or the leader already knows
     /// of a ballot that high. It is gray.
     Late,
@@ -273,6 +276,8 @@ impl Rejection {
         let is_old_news = Some(rejected) < highest_known && message.ballot() <= highest_known;
         Some(if is_old_news || world.is_late_reply(envelope) {
             Self::Late
+        } else if message.ballot() < Some(rejected) {
+            Self::LowerBallot(rejected)
         } else {
             Self::Awaited(rejected)
         })
@@ -284,6 +289,11 @@ impl Rejection {
         Some(if step.ignores_late_reply() { Self::Ignored } else { in_flight })
     }
 
+    /// Returns `true` if the rejection can preempt the leader.
+    pub const fn can_preempt(self) -> bool {
+        matches!(self, Self::Awaited(_))
+    }
+
     /// Returns `true` if the rejection comes too late to preempt the leader.
     pub const fn is_late(self) -> bool {
         matches!(self, Self::Late | Self::Ignored)
@@ -293,7 +303,7 @@ impl Rejection {
 impl fmt::Display for Rejection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Awaited(ballot) => write!(f, "rejects {ballot}"),
+            Self::Awaited(ballot) | Self::LowerBallot(ballot) => write!(f, "rejects {ballot}"),
             Self::Late => f.write_str("late"),
             Self::Ignored => f.write_str("late, ignored"),
         }

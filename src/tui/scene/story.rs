@@ -164,7 +164,7 @@ impl<'a> Story<'a> {
     pub(super) fn highlight(&self, run: &RunTree) -> Highlight {
         let is_red = |reply| {
             let rejection = run.last_step().and_then(|step| Rejection::in_step(step, reply));
-            self.marks_rejections_and_quorums && matches!(rejection, Some(Rejection::Awaited(_)))
+            self.marks_rejections_and_quorums && rejection.is_some_and(Rejection::can_preempt)
         };
         match self.subject {
             Some(Subject::Delivered(reply)) if is_red(reply) => Highlight::Subject,

@@ -1,12 +1,16 @@
-//! A rejection is red, unless it comes too *late* to preempt its leader. Then it is gray.
+//! A rejection is red if it can preempt its leader. It is gray if it comes too *late* for that, or
+//! if it carries a lower ballot.
 
+use paxoscope::engine::protocol::ProcessId;
+use paxoscope::tui::scene::picture::Rejection;
 use ratatui::style::Color;
 
 use crate::common::screen::Tui;
-use crate::tui::fixtures::{DrawnScreen, page, sandbox, sandbox_after};
+use crate::tui::fixtures::{DrawnScreen, page, play_at_random, sandbox, sandbox_after};
 
 const RED_TEXT: Color = Color::Indexed(197);
 const RED_FILL: Color = Color::Indexed(124);
+const GRAY_TEXT: Color = Color::Indexed(244);
 
 fn has_red(tui: &Tui) -> bool {
     tui.draw().0.content.iter().any(|cell| cell.fg == RED_TEXT || cell.bg == RED_FILL)
@@ -55,7 +59,7 @@ fn page_that_hides_p2b_still_shows_the_rejection_that_it_narrates() {
     let mut tui = page("stable-storage", 4);
     let screen = DrawnScreen::of(tui.press("c A 1 r enter 2").shows("rejects 0.0"));
     // This rejection carries no ballot, and its wire must not take the color of its command.
-    assert_eq!(screen.buf[screen.lane_cells("▲")[0]].fg, RED_TEXT, "{screen}");
+    assert_eq!(screen.buf[screen.lane_cells("▲")[0]].fg, GRAY_TEXT, "{screen}");
 }
 
 #[test]
@@ -84,4 +88,33 @@ fn rejection_is_not_late_for_a_preempted_leader_that_has_become_active_again() {
     tui.apply("deliver L0>A0 p1a; deliver L0>A1 p1a; elect L1; elect L1; phase1 L1 A2");
     tui.apply("deliver L0>A2 p2a; deliver A2>L0; deliver A0>L0; deliver A1>L0");
     tui.apply("deliver L0>A2 p2a; deliver A2>L0").shows("L0 is preempted").shows("rejects 1.0");
+}
+
+#[test]
+fn rejection_with_a_lower_ballot_is_neither_red_nor_late() {
+    for panel_keys in ["", "tab m", "tab tab m"] {
+        let mut tui = sandbox_after("elect L0; phase1 L0 A1 A2; propose L0 1 A");
+        tui.apply("deliver L0>A0 p2a").press(panel_keys);
+        assert!(!has_red(tui.shows("✗").does_not_show("late")), "{}", tui.text());
+    }
+}
+
+#[test]
+fn red_rejection_always_carries_a_higher_ballot_than_that_of_its_leader() {
+    let mut red_count = 0;
+    for seed in crate::seeds(crate::full_case_count(20)) {
+        play_at_random(seed, (80, 24), |tui| {
+            for message in tui.scene().picture.messages {
+                let (ProcessId::Leader(id), Some(Rejection::Awaited(_))) =
+                    (message.envelope.to, message.rejection)
+                else {
+                    continue;
+                };
+                let ballot_num = tui.world().leader(id).unwrap().state.ballot_num;
+                assert!(message.envelope.message.ballot() > Some(ballot_num), "{}", tui.text());
+                red_count += 1;
+            }
+        });
+    }
+    crate::assert_default_seeds_cover(red_count > 0, red_count);
 }

@@ -296,7 +296,9 @@ impl MessageLabel<'_> {
             return [format!(" {what} next"), " next".to_owned()];
         }
         match self.message.rejection {
-            Some(Rejection::Awaited(_)) => [format!(" ✗ to {to}"), " ✗".to_owned()],
+            Some(Rejection::Awaited(_) | Rejection::LowerBallot(_)) => {
+                [format!(" ✗ to {to}"), " ✗".to_owned()]
+            }
             Some(Rejection::Late | Rejection::Ignored) => [" ✗ late".to_owned(), " ✗".to_owned()],
             None if self.is_at_sender() => [format!(" {kind}→{to}"), format!(" {kind}")],
             None => [format!(" {from} {kind}"), format!(" {kind}")],
@@ -550,13 +552,12 @@ impl MessageLabel<'_> {
     fn style(self) -> Style {
         let envelope = self.message.envelope;
         let is_rejection = self.message.is_rejection();
+        let can_preempt = self.message.rejection.is_some_and(Rejection::can_preempt);
         let color = message_style(envelope, self.message.rejection);
         match (self.message.prominence, self.message.state) {
             (Prominence::Selected, _) => SELECTED.patch(BOLD),
-            _ if self.is_highlighted() && self.message.is_late_rejection() => {
-                theme::LATE_REJECTION_FILL
-            }
-            _ if self.is_highlighted() && is_rejection => REJECTION_FILL,
+            _ if self.is_highlighted() && can_preempt => REJECTION_FILL,
+            _ if self.is_highlighted() && is_rejection => theme::LATE_REJECTION_FILL,
             _ if self.is_highlighted() => match envelope.message.ballot() {
                 Some(ballot) => theme::highlighted_message_fill(ballot.leader),
                 None => NEUTRAL_FILL,

@@ -226,7 +226,7 @@ fn describe_message(
 /// Returns the words that follow a rejection. A listener gets no `✗`, so "late" is not enough.
 pub(super) fn describe_rejection(rejection: Rejection) -> String {
     match rejection {
-        Rejection::Awaited(_) => format!(" {rejection}"),
+        Rejection::Awaited(_) | Rejection::LowerBallot(_) => format!(" {rejection}"),
         Rejection::Late => ", a late rejection".to_owned(),
         Rejection::Ignored => ", a late rejection, ignored".to_owned(),
     }
