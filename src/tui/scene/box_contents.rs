@@ -243,7 +243,11 @@ pub fn process_status_wordings(
     // Reports are the votes that acceptors list in their p1b messages.
     let shows_reports = shows_status || view.shows_field(process, ProcessField::Scouts);
     let wordings = match world.process(process).filter(|_| world.is_up(process)) {
-        Some(ProcessRef::Leader(leader)) if leader.state.is_scouting() && shows_reports => {
+        Some(ProcessRef::Leader(leader))
+            if leader.state.is_scouting()
+                && leader.state.is_active_or_campaigning()
+                && shows_reports =>
+        {
             let scout = leader.state.scouts.get(&leader.state.ballot_num);
             scout.and_then(|scout| {
                 reported_vote_wordings(view, &scout.pvalues.iter().copied().collect::<Vec<_>>())

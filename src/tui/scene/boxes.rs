@@ -219,10 +219,11 @@ fn role_badge(state: &State, process: ProcessId) -> Option<NodeBadge> {
             let leader = &world.leader(id)?.state;
             if leader.active {
                 Some(NodeBadge::Active)
+            } else if leader.preempted_by.is_some() {
+                // Its scout may still be running, if the rejection was for an earlier ballot.
+                Some(NodeBadge::Preempted)
             } else if leader.is_scouting() {
                 Some(NodeBadge::Scouting)
-            } else if leader.preempted_by.is_some() {
-                Some(NodeBadge::Preempted)
             } else {
                 None
             }

@@ -2,7 +2,7 @@
 //! if it carries a lower ballot.
 
 use paxoscope::engine::protocol::ProcessId;
-use paxoscope::tui::scene::picture::Rejection;
+use paxoscope::tui::scene::picture::{NodeBadge, Rejection};
 use ratatui::style::Color;
 
 use crate::common::screen::Tui;
@@ -117,4 +117,14 @@ fn red_rejection_always_carries_a_higher_ballot_than_that_of_its_leader() {
         });
     }
     crate::assert_default_seeds_cover(red_count > 0, red_count);
+}
+
+#[test]
+fn leader_that_is_preempted_during_its_election_says_so_at_once() {
+    // The rejection goes to the commander of ballot 0.0, so the scout of 1.0 keeps running.
+    let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 A; elect L0");
+    tui.apply("elect L1; elect L1; deliver L1>A0 p1a(1.1); deliver L0>A0 p2a; deliver A0>L0");
+    let scene = tui.shows("L0 is preempted").shows("preempted by 1.1").scene();
+    let badge = scene.picture.node("L0".parse().unwrap()).unwrap().badge;
+    assert_eq!(badge, Some(NodeBadge::Preempted));
 }
