@@ -88,6 +88,40 @@ fn cluster_figure_has_no_delivery_keys_or_selection() {
 }
 
 #[test]
+fn cluster_figure_marks_a_replaced_proposal_but_no_other_change() {
+    let directory = tempfile::tempdir().unwrap();
+    let arguments = ["export", "slides/23", "--step=2", "--format=text"];
+    let figure = paxoscope(directory.path(), &arguments).out;
+    assert!(figure.contains("B → A"), "{figure}");
+    assert_eq!(figure.matches(" → ").count(), 1, "{figure}");
+    assert!(!figure.contains("beats"), "{figure}");
+}
+
+#[test]
+fn figure_of_an_open_question_or_task_does_not_mark_a_replaced_proposal() {
+    let directory = tempfile::tempdir().unwrap();
+    for kind in [
+        r#"Question(ask: "Which?", right: (text: "A", why: "Yes."), wrong: [(text: "B", why: "No.")])"#,
+        r#"Task(goal: Accepted("A0", "0.1", 1, _), solution: ["deliver L1>A0"])"#,
+    ] {
+        let lesson = format!(
+            r#"Lesson(format: 1, id: "quiz", title: "Q", pages: [Page(title: "T", setup: [
+                "propose L0 1 put k a; elect L0; deliver all",
+                "propose L1 1 put k b; elect L1; phase1 L1 A0 A1",
+            ], kind: {kind})])"#
+        );
+        std::fs::write(directory.path().join("quiz.ron"), lesson).unwrap();
+        let export_view = |view| {
+            paxoscope(directory.path(), &["export", "quiz.ron", "--format=text", "--view", view])
+                .out
+        };
+        let (screen, figure) = (export_view("screen"), export_view("cluster"));
+        assert!(screen.contains("B → A"), "{screen}");
+        assert!(figure.contains("Leader L1") && !figure.contains("B → A"), "{figure}");
+    }
+}
+
+#[test]
 fn acceptors_figure_shows_only_the_acceptors() {
     insta::assert_snapshot!(export(FOUR_BALLOTS, &["--view=acceptors", "--format=text"]));
 }

@@ -19,8 +19,8 @@ use crate::engine::narration::{
     HideableConcept, ViewOptions, highest_competing_vote, reported_votes,
 };
 use crate::engine::protocol::{
-    AcceptorId, AcceptorSet, CommanderBranch, HandlerBranch, Leader, LeaderBranch, MessageKind,
-    PValue, PhaseRequest, ProcessId, QuorumTally, ScoutBranch,
+    AcceptorId, AcceptorSet, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch,
+    MessageKind, PValue, PhaseRequest, ProcessId, QuorumTally, ScoutBranch, Slot,
 };
 use crate::engine::sim::{
     ActionClass, Detail, FieldValue, Notation, ProcessField, ProcessRef, State, Step, Violation,
@@ -439,10 +439,42 @@ fn format_entry(notation: Notation, entry: &FieldValue, old: &[FieldValue]) -> (
         (FieldValue::CommandInSlot(old_slot, old), FieldValue::CommandInSlot(slot, new))
             if old_slot == slot =>
         {
-            let change = format!("{} → {}", notation.command(*old), notation.command(*new));
-            Some(notation.tuple(&[slot.to_string(), change]))
+            Some(format_replacement(notation, *slot, *old, *new))
         }
         _ => None,
     });
     (replacement.unwrap_or_else(|| notation.value(entry)), true)
+}
+
+fn format_replacement(notation: Notation, slot: Slot, old: CommandId, new: CommandId) -> String {
+    let change = format!("{} → {}", notation.command(old), notation.command(new));
+    notation.tuple(&[slot.to_string(), change])
+}
+
+/// If `process` is a leader, writes each of its proposals that `step` replaced as
+/// `⟨1, B → A⟩`. `fields` are its fields after that step, with no changes marked.
+pub(super) fn mark_replaced_proposals(
+    fields: &mut [VisibleField],
+    view: &ViewOptions,
+    step: &Step,
+    process: ProcessId,
+) {
+    let ProcessId::Leader(id) = process else {
+        return;
+    };
+    let Some(proposals) = fields.iter_mut().find(|field| field.field == ProcessField::Proposals)
+    else {
+        return;
+    };
+    let notation = view.notation(Detail::Full);
+    let old_proposals = &step.before.world.leader_state(id).proposals;
+    let new_proposals = &step.after.world.leader_state(id).proposals;
+    let listed_proposals = new_proposals.iter().skip(proposals.omitted);
+    for (value, (&slot, &new)) in proposals.values.iter_mut().zip(listed_proposals) {
+        if let Some(&old) = old_proposals.get(&slot)
+            && old != new
+        {
+            *value = (format_replacement(notation, slot, old, new), true);
+        }
+    }
 }

@@ -4,7 +4,8 @@
 use std::time::Duration;
 
 use super::box_contents::{
-    Tally, VisibleField, lost_vote_wordings, process_status_wordings, visible_fields,
+    Tally, VisibleField, lost_vote_wordings, mark_replaced_proposals, process_status_wordings,
+    visible_fields,
 };
 use super::disclosure::Disclosure;
 use super::input::{SceneInput, Selection};
@@ -42,7 +43,10 @@ fn process_box(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) ->
     let view = &input.view.with_colored_command_names();
     let is_up = world.is_up(process);
     let world_before = step.map(|step| &step.before.world);
-    let fields = visible_fields(view, world_before, world, process, MAX_LIST_ENTRIES);
+    let mut fields = visible_fields(view, world_before, world, process, MAX_LIST_ENTRIES);
+    if let Some(step) = story.step_for_replaced_proposals {
+        mark_replaced_proposals(&mut fields, view, step, process);
+    }
     // Changes and selections are both drawn in reverse video, so a selection hides the changes.
     let marks_changes =
         input.selection.is_none() && step.is_some_and(|step| acts_notably_in(step, process));

@@ -24,6 +24,8 @@ use crate::lesson::format::PagePanel;
 pub(super) struct Story<'a> {
     /// The step whose changes the boxes mark.
     pub(super) step: Option<&'a Step>,
+    /// In a figure, which has no `step`, the step whose replaced proposals the boxes still mark.
+    pub(super) step_for_replaced_proposals: Option<&'a Step>,
     /// The message that the picture is about.
     pub(super) subject: Option<Subject<'a>>,
     /// The message that moves next.
@@ -82,6 +84,7 @@ impl<'a> Story<'a> {
             mode.is_task() || input.is_choosing_messages || input.is_selecting_message();
         Self {
             step,
+            step_for_replaced_proposals: None,
             subject: if input.is_animating_delivery() {
                 next.map(Subject::InFlight)
             } else {
@@ -140,10 +143,11 @@ impl<'a> Story<'a> {
         Self { marks_rejections_and_quorums: true, ..Self::default() }
     }
 
-    /// Returns the story of an exported figure, which has the same subject and labels, but doesn't
-    /// mark the last step.
+    /// Returns the story of an exported figure, which has the same subject and labels. Of the last
+    /// step's changes, it marks only a replaced proposal (`B → A`), and not even that in a question.
     pub(super) fn for_figure(&self, is_question: bool) -> Self {
         Self {
+            step_for_replaced_proposals: self.step.filter(|_| !is_question),
             subject: self.subject,
             next: self.next.filter(|_| !self.mode.is_interactive()),
             is_broadcast: self.is_broadcast,
