@@ -136,6 +136,31 @@ fn every_arrow_points_at_its_receiver() {
 }
 
 #[test]
+fn line_of_a_dropped_message_ends_before_the_lifeline_of_its_receiver() {
+    for (actions, receiver) in [
+        ("elect L0; drop L0>A0", "A0"),
+        ("elect L0; drop L0>A2", "A2"),
+        ("elect L0; deliver L0>A1; drop A1>L0", "L0"),
+    ] {
+        let tui = sandbox_after(actions);
+        let rows = figure_rows(&tui);
+        let lifeline = String::from_iter(&rows[0]).find(receiver).unwrap();
+        let row = &rows[tui.step_number() as usize + 1];
+        let column_of = |symbol| row.iter().position(|&other| other == symbol).unwrap();
+        let (tail, end) = (column_of('●'), column_of('⊘'));
+        assert!((tail.min(lifeline) + 1..tail.max(lifeline)).contains(&end), "{row:?}");
+        assert_eq!(row[lifeline], '│', "{row:?}");
+        assert!(!row.iter().any(|&symbol| "━▶◀".contains(symbol)), "{row:?}");
+
+        let scene = tui.scene();
+        let figure = SequenceFigure::new(&scene.run_view, 1).unwrap();
+        let (cells, arrows) = figure.render_with_arrows(DisplayOptions::default());
+        let head = arrows.last().unwrap().head;
+        assert_eq!((usize::from(head.x), cells[head].symbol()), (end, "⊘"));
+    }
+}
+
+#[test]
 fn text_about_a_crash_does_not_cover_the_cross_on_the_lifeline() {
     for process in ["R0", "L0", "A0", "A2"] {
         let tui = page(&format!("elect L0; crash {process}"));

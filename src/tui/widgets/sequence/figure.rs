@@ -53,7 +53,8 @@ pub struct DiagramTooLong;
 pub struct Arrow {
     /// The sender's lifeline, in the row of the step that sent the message.
     pub tail: Position,
-    /// The receiver's lifeline, in the row of the step that delivered or dropped the message.
+    /// The receiver's lifeline, in the row of the step that delivered the message. If that step
+    /// dropped the message instead, the head is at the `⊘` just before that lifeline.
     pub head: Position,
     /// The color of the line.
     pub color: Color,
@@ -131,18 +132,20 @@ impl<'a> SequenceFigure<'a> {
     }
 
     fn arrow(&self, number: u32, step: &Step) -> Option<Arrow> {
-        let envelope =
-            delivered_or_dropped_message(step).filter(|envelope| envelope.from != envelope.to)?;
-        let position = |process, number: u32| {
-            let x = self.margin.width() + self.lifelines.column(process)?;
+        let envelope = delivered_or_dropped_message(step)?;
+        let (from, to) = self.lifelines.arrow_columns(envelope)?;
+        let is_lost = matches!(step.action.class(), ActionClass::Loss(_));
+        let end = if is_lost { self.lifelines.loss_column(envelope)? } else { to };
+        let position = |column, number: u32| {
+            let x = self.margin.width() + column;
             let y = (number + HEADER_ROWS).saturating_sub(*self.step_numbers.start());
-            Some(Position::new(x as u16, y.max(HEADER_ROWS - 1) as u16))
+            Position::new(x as u16, y.max(HEADER_ROWS - 1) as u16)
         };
         Some(Arrow {
-            tail: position(envelope.from, *self.sending_steps.by_arrival_step.get(&number)?)?,
-            head: position(envelope.to, number)?,
+            tail: position(from, *self.sending_steps.by_arrival_step.get(&number)?),
+            head: position(end, number),
             color: arrow_style(self.run_view, envelope, Some(step)).fg.unwrap_or_default(),
-            is_lost: matches!(step.action.class(), ActionClass::Loss(_)),
+            is_lost,
         })
     }
 

@@ -10,6 +10,7 @@
 //! │      ┗━▶│╮     ┗━▶│
 //! │         ✗╎        │     A0 crashes
 //! │◀━━━━━━━━━╯        │     its reply still arrives
+//! ●──────⊘            │     a message to A0 is dropped
 //! │              ◁────●     A1's reply is in flight, as a stub
 //! ```
 //!
@@ -37,6 +38,8 @@ pub(super) const MIN_LIFELINE_SPACING: usize = 3;
 pub(super) const MIN_SPACING_FOR_FANS: usize = 6;
 /// The distance from a branch of a fan to its receiver.
 const BRANCH_LENGTH: usize = 3;
+/// The greatest distance from the end of a dropped message's line to its receiver.
+const MAX_GAP_AFTER_LOSS: usize = 3;
 
 /// A row of a diagram, or the two rows of a fan.
 #[derive(Clone)]
@@ -116,6 +119,16 @@ impl Lifelines<'_> {
     pub(super) fn arrow_columns(&self, envelope: &Envelope) -> Option<(usize, usize)> {
         let (from, to) = (self.column(envelope.from)?, self.column(envelope.to)?);
         (from != to).then_some((from, to))
+    }
+
+    /// Returns the column of the `⊘` at which the line of `envelope` ends if it is dropped. That is
+    /// just before its receiver's lifeline, or on that lifeline if the message has no line.
+    pub(super) fn loss_column(&self, envelope: &Envelope) -> Option<usize> {
+        let Some((from, to)) = self.arrow_columns(envelope) else {
+            return self.column(envelope.to);
+        };
+        let gap = MAX_GAP_AFTER_LOSS.min(self.spacing / 2);
+        Some(if from < to { to - gap } else { to + gap })
     }
 
     /// Returns the columns between which `envelope` is drawn while it is in flight: from its
@@ -345,6 +358,14 @@ impl<'a> Canvas<'a> {
             return;
         };
         let style = arrow_style(self.lifelines.run_view, envelope, Some(step));
+        if let ActionClass::Loss(_) = step.action.class()
+            && let Some(end) = self.lifelines.loss_column(envelope)
+        {
+            self.draw_shaft(row, (from, end), ("─", style));
+            // A delay line may have covered the mark.
+            self.cells[row][end] = LOSS_MARK;
+            return;
+        }
         let shaft = if step.ignores_late_reply() { "─" } else { "━" };
         self.draw_shaft(row, (from, to), (shaft, style));
         self.draw_head(row, (from, to), step, style);
@@ -406,7 +427,7 @@ impl<'a> Canvas<'a> {
     /// beside it.
     fn draw_head(&mut self, row: usize, (from, to): (usize, usize), step: &Step, style: Style) {
         let (head, mut column) = if from < to { ("▶", to - 1) } else { ("◀", to + 1) };
-        // The arrow makes the mark of a delivery redundant, but not that of a loss or a rejection.
+        // The arrow makes the mark of a delivery redundant, but not that of a rejection.
         if is_delivery_without_rejection(self.lifelines.run_view, step) {
             self.cells[row][to] = LIFELINE;
             let delay_line = self.delay_lines[row][column];
@@ -446,7 +467,12 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [StyledSymbol]) {
             Some(rejection) => ("✗", rejection_style(rejection).patch(BOLD)),
             None => (DELIVERY_MARK, arrow_style(run_view, envelope, Some(step))),
         },
-        ActionClass::Loss(_) => LOSS_MARK,
+        ActionClass::Loss(envelope) => {
+            if let Some(column) = lifelines.loss_column(envelope) {
+                row[column] = LOSS_MARK;
+            }
+            return;
+        }
         ActionClass::Crash(_) => ("✗", FAULT),
         ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => ("✗", FAULT),
         ActionClass::Restart(_)
