@@ -22,7 +22,7 @@ export_screen sandbox assets/images/sandbox.ron --size 80x24 --step 11 --end-ste
 export_screen violation assets/counterexamples/amnesia.ron --size 80x24
 export_screen lesson preemption/3 --size 80x24
 export_screen slides slides/31 --size 100x28 --step 1
-export_screen timed slides/29 --size 80x24 --step 7
+export_screen timed slides/29 --size 80x24 --step 8
 
 for image in "$new"/*.svg; do
     tracked=assets/images/$(basename "$image")

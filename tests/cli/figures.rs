@@ -195,7 +195,7 @@ fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
     ))])"#;
     std::fs::write(directory.path().join("latency.ron"), latency).unwrap();
     for (page, step, texts) in [
-        ("slides/29", "7", &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..]),
+        ("slides/29", "8", &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..]),
         ("latency.ron/1", "0", &["Latency", "2 s: A2 is slow", "4 s: A0 crashes"]),
         ("dueling-leaders/14", "1", &["0 s: timeout 100 ms", "7 s: adaptive back-off"]),
         ("garbage-collection/7", "1", &["18 s: set garbage_collection true"]),

@@ -123,7 +123,7 @@ fn experiment_on_a_page_of_text_draws_the_cluster() {
 
 #[test]
 fn what_if_on_a_plot_leads_back_to_its_slide() {
-    let mut tui = slide(29, 7);
+    let mut tui = slide(29, 8);
     assert!(tui.press("o right right enter").is_in_experiment());
     assert_eq!(tui.press("page-up").frame().page, 29);
 }

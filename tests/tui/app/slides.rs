@@ -357,7 +357,7 @@ fn jump_list_keeps_its_selection_until_the_filter_changes() {
 #[test]
 fn slides_keep_what_the_lecture_says_about_the_two_papers() {
     slides().enter("j", "4").shows("simpler").shows("Paxos Made Simple");
-    slides().enter("j", "29").repeat("page-down", 3).shows("the paper suggests");
+    slides().enter("j", "29").repeat("page-down", 4).shows("the paper suggests");
 }
 
 #[test]

@@ -385,7 +385,7 @@ fn label_at_an_acceptor_hardly_ever_lacks_its_wire_in_random_takeovers_and_duels
 fn broadcast_has_its_fan_beside_a_rival_under_a_rejection_and_on_a_large_screen() {
     assert_broadcast_fans_out(slide(24, 1).resize(100, 30).press("e L 1"));
     assert_broadcast_fans_out(sandbox().resize(160, 45).press("> > > c L 0 > >"));
-    for frame in [2, 3, 5] {
+    for frame in [3, 4, 6] {
         let tui = slide(29, frame);
         assert_eq!(assert_wires_are_true(&tui).len(), 4, "{}", tui.text());
     }
