@@ -656,3 +656,15 @@ fn review_asks_the_model_checker_a_question_that_earlier_steps_do_not_affect() {
     let question = say.split('`').nth(1).unwrap();
     sandbox().press("> >").enter(":", question).shows("Yes, in");
 }
+
+#[test]
+fn review_shows_the_same_ballots_as_the_run_that_answers_its_question() {
+    let review = lesson("review");
+    let say = review.pages.last().unwrap().say.to_string();
+    let question = say.split('`').nth(1).unwrap();
+    let votes = |tui: &Tui| -> Vec<_> {
+        tui.world().acceptors().iter().map(|acceptor| acceptor.state.accepted.clone()).collect()
+    };
+    let on_page = votes(&crate::tui::fixtures::page("review", review.pages.len()));
+    assert_eq!(votes(sandbox().enter(":", question).press("end")), on_page);
+}
