@@ -1,15 +1,18 @@
-//! Decides *where* the given labels and wires of a lane go, or finds that they don't fit.
+//! Decides where the given labels and wires of a lane go, or finds that they don't fit.
 //!
-//! Wires come first: `feet` places their ends at the columns' boxes, and `channel` leads them on to
-//! their hubs. `stack` then puts the labels and the dots in the room that is left.
+//! The wires are placed first. `feet` decides where each one meets the box of its column, and
+//! `channel` routes it from there to its hub. `stack` then puts the labels and the dots in the room
+//! that is left.
 //!
-//! The contents don't fit if:
+//! The contents don't fit in any of these cases:
 //!
-//! - `delivered`: the delivered label would be cut off.
-//! - `feet`: a column would have three trees, or a solid wire would pass a label in a low lane.
-//! - `channel`: a hub is too narrow for its ports, the lane is too low for its buses, or two fans
-//!   would touch other than in a few plain crossings.
-//! - `stack`: a label has no row in which it is readable and on its wire, or the dots have no room.
+//! - The delivered label would be cut off (`delivered`).
+//! - A column would need three feet, or a solid wire would pass another tree's label in a lane with
+//!   fewer than three rows (`feet`).
+//! - A hub is too narrow for its ports, the lane has too few rows for its buses, or two fans would
+//!   touch without simply crossing (`channel`).
+//! - A label has no row in which it is readable and touches its wire, or the dots have no room
+//!   (`stack`).
 //! - A wire would touch the delivered label, or the arrowhead of another fan.
 
 use indexmap::IndexMap;
@@ -42,8 +45,6 @@ pub(super) struct Arrangement<'a> {
     pub(super) labels: Vec<LabelSpot<'a>>,
     pub(super) delivered: Option<LabelSpot<'a>>,
     pub(super) dots: Vec<DotSpot<'a>>,
-    /// The number of cells in which two wires cross.
-    crossings: usize,
 }
 
 impl<'a> Contents<'a> {
@@ -109,8 +110,7 @@ impl<'a> Arrangement<'a> {
         });
         let obstacles =
             Obstacles { routes: &channel.routes, delivered: delivered.map(|spot| spot.area) };
-        let mut arrangement =
-            Self { labels: Vec::new(), delivered, dots: Vec::new(), crossings: channel.crossings };
+        let mut arrangement = Self { labels: Vec::new(), delivered, dots: Vec::new() };
         for messages in &lane.stacks {
             let labels = contents.labels_in(messages[0].column.area);
             let labels = labels.map(|label| (*label, route_of(&label.message))).collect_vec();
@@ -127,13 +127,12 @@ impl<'a> Arrangement<'a> {
         chain(&self.labels, &self.delivered)
     }
 
-    /// Returns `true` if each waiting label has the wire that it has in `earlier`, and no more wires
-    /// cross than there.
+    /// Returns `true` if each waiting label has the wire that it has in `earlier`.
     pub(super) fn keeps_wires_of(&self, earlier: &Self) -> bool {
         let is_kept = |old: &LabelSpot<'_>| {
             self.labels.iter().any(|new| new.message == old.message && new.route == old.route)
         };
-        self.crossings <= earlier.crossings && earlier.labels.iter().all(is_kept)
+        earlier.labels.iter().all(is_kept)
     }
 
     /// Returns `true` if each waiting label is in the row in which `earlier` has it.

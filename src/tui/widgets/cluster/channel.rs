@@ -99,8 +99,6 @@ pub(super) struct Channel {
     pub(super) routes: Vec<Route>,
     /// The area of the label of a [delivered reply](TreeKind::Delivered).
     pub(super) label: Option<Rect>,
-    /// The number of cells in which two wires cross.
-    pub(super) crossings: usize,
 }
 
 /// The path of one wire, from its port to its foot.
@@ -151,11 +149,15 @@ pub(super) fn route(lane: Rect, trees: &[Tree], plan: Plan) -> Option<Channel> {
             channel.label = Some(Rect { y: *rows.first()?, ..label });
         }
         for (fan, depth) in bus_depths(&fans, plan.bus_depth) {
+            // A displaced bus with several branches would push all its labels toward their boxes.
+            // Closing the gap next to the hubs costs less, so leave that to the next plan.
+            if plan.bus_depth > 0 && depth > plan.bus_depth && fan.feet.len() > 1 {
+                return None;
+            }
             channel.routes.extend(fan.routes(&rows, depth)?);
         }
     }
-    channel.crossings = count_crossings(&channel.routes).filter(|&count| count <= MAX_CROSSINGS)?;
-    Some(channel)
+    are_easy_to_follow(&channel.routes).then_some(channel)
 }
 
 /// Returns the fans of `trees`, each at its usual port, in the order that their ports must keep.
@@ -294,21 +296,20 @@ fn outermost(fans: &[&Fan<'_>]) -> Option<usize> {
     })
 }
 
-/// Returns the number of cells in which different fans cross. Returns `None` if two fans touch in any
-/// other way, because the reader couldn't tell them apart there.
-fn count_crossings(routes: &[Route]) -> Option<usize> {
+/// Returns `true` if different fans touch only where they cross, and cross only a few times.
+fn are_easy_to_follow(routes: &[Route]) -> bool {
     let mut crossings = Vec::new();
     for (first, second) in routes.iter().tuple_combinations() {
         if first.port == second.port {
             continue;
         }
         if first.has_corner_near(second) || second.has_corner_near(first) {
-            return None;
+            return false;
         }
         let pairs = first.segments().into_iter().cartesian_product(second.segments());
         crossings.extend(pairs.map(|(one, other)| one.intersection(other)));
     }
-    Some(crossings.into_iter().filter(|cell| !cell.is_empty()).unique().count())
+    crossings.into_iter().filter(|cell| !cell.is_empty()).unique().count() <= MAX_CROSSINGS
 }
 
 /// Returns the `x` of the left port of `hub`, and that of its right port.

@@ -30,19 +30,19 @@ pub(super) fn arrange_by_importance<'a>(lane: &Lane<'a>) -> Option<Arrangement<'
     let (highlighted, other_labels): (Vec<_>, Vec<_>) =
         labels.iter().partition(|label| label.message.view().prominence <= Prominence::Highlighted);
     let important = lane.delivered.filter(delivered::is_important);
-    let is_following_space = lane.picture.folds_crowds;
+    let program_picks_messages = lane.picture.folds_crowds;
 
     granted.claim(LabelsAndWires, highlighted.into_iter().map(Claim::Label));
     granted.claim(LabelsAndWires, important.map(short_label));
     granted.claim(LabelsAndWires, broadcast_ahead_of_other_labels(lane, &labels));
     granted.claim(LabelsAndWires, important.and_then(complete_label));
     granted.claim(LabelsAndWires, other_labels.into_iter().map(Claim::Label));
-    let for_delivered_label = if is_following_space { Wires } else { LabelsAndWires };
+    let for_delivered_label = if program_picks_messages { Wires } else { LabelsAndWires };
     granted.claim(for_delivered_label, lane.delivered.into_iter().flat_map(label_before_wires));
     for (rank, wires) in wire_claims(&granted.arrangement) {
         let may_move = match rank {
             WireRank::NewBroadcast | WireRank::ImportantTrail => LabelsAndWires,
-            WireRank::RoutineTrail if is_following_space => Nothing,
+            WireRank::RoutineTrail if program_picks_messages => Nothing,
             _ => Wires,
         };
         granted.claim(may_move, wires);
@@ -100,7 +100,6 @@ enum MayMove {
     LabelsAndWires,
     /// Wires may take a detour, but each label keeps its row.
     Wires,
-    /// The claim may not cross a wire either.
     Nothing,
 }
 

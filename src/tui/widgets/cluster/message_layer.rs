@@ -16,9 +16,9 @@
 //! 1. `lane` gives each message a column and a hub.
 //! 2. `claims` adds labels and wires one at a time, the most important first, and keeps those with
 //!    which the next stage succeeds.
-//! 3. `arrangement` constructs the lane, wires first: feet, then fans, ports and buses (`channel`),
-//!    then labels and dots (`stack`). Each takes the room that the earlier ones have left.
-//! 4. This file words each label and dot for its room, and draws the lane.
+//! 3. `arrangement` finds a place for each of those labels and wires. It starts with the wires,
+//!    whose routes depend on the boxes that they connect (`channel`).
+//! 4. This file chooses a wording for each label and dot that fits its room, and draws the lane.
 //!
 //! `delivered` has the rules for the delivered message, and `animation` moves the labels.
 
