@@ -56,8 +56,10 @@ pub(crate) fn election_step_if_leaderless(
 /// Returns `true` if a retransmission can end `wait`, even while some acceptors have yet to get the
 /// `p1a` that they missed.
 fn ends_by_retransmission_alone(world: &World, wait: &WaitForReply) -> bool {
-    // With this option, one rejection by such an acceptor would make a commander exit.
-    if world.context().options.lower_p2b == OnLowerP2b::Exit {
+    // With `Exit`, one rejection by such an acceptor would make a commander exit. With a bug, the
+    // other acceptors may never reply, and the retransmissions would then go on forever.
+    let options = &world.context().options;
+    if options.lower_p2b == OnLowerP2b::Exit || !options.bugs.is_empty() {
         return false;
     }
     if !matches!(wait.cause, WaitCause::LateOrLost(_)) {
@@ -80,7 +82,7 @@ fn has_quorum_without_missed_p1a(world: &World, pvalue: PValue) -> bool {
     let of_no_help = commander.waitfor.filter(|id| {
         !world.can_exchange_messages(leader, id) || world.promised_ballot(id) < Some(pvalue.ballot)
     });
-    // A bug that was just enabled may have shrunk the quorum to the votes already counted. The
+    // A change of the options may have shrunk the quorum to the votes already counted. The
     // commander still needs one more vote, because only then does it check the quorum again.
     let can_get_reply = of_no_help != commander.waitfor;
     let quorum = commander.quorum(world.context());

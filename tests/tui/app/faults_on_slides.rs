@@ -198,3 +198,10 @@ fn finished_experiment_names_the_replica_that_lacks_a_decision() {
     let mut tui = slide(37, 1);
     tui.press("d 3 > >").shows("R2 has missed slot 1's decision").does_not_show("Nothing is left");
 }
+
+#[test]
+fn missed_p1a_is_still_resent_if_a_bug_silences_another_acceptor() {
+    let mut tui = slide(23, 3);
+    tui.apply("option bugs +keep_first_accepted");
+    tui.press_until("space", 30, |tui| tui.text().contains("sends decision"));
+}
