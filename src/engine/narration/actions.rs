@@ -68,7 +68,7 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
         }
         Action::Resend(process) => format!("The timer at {process} fires"),
         Action::ResendP1a(leader, acceptor) => {
-            format!("{leader} resends its p1a, so that {acceptor} can vote too")
+            format!("{leader} resends its p1a, so that {acceptor} can vote from now on")
         }
         Action::Partition(partition) => match restored_links(world, partition) {
             Some(links) => restored_links_label(&links),
