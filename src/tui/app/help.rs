@@ -26,7 +26,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("p2a slots 6–9", "Four messages in one label. The oldest is delivered first."),
     ("filled message", "The next to move, or a milestone's cause (the next is bold)."),
     ("─╮ ━┓ ╍┓", "A message's path: in flight, pointed out, or just delivered."),
-    ("✗ rejects 0.0", "Red can preempt 0.0. Gray is late, or has a lower ballot."),
+    ("✗ rejects 0.0", "A red rejection can preempt ballot 0.0. A gray one cannot."),
     ("⊘ lost", "A message that was dropped, or sent where it can't arrive."),
     ("▿●● held", "Two messages in flight that wait for a restart or a heal."),
     ("7● p1a +●● +9", "More messages (select one to see it), or more list entries."),

@@ -15,6 +15,7 @@ use std::fmt;
 
 use itertools::{Itertools, iproduct};
 
+use super::picture::Rejection;
 use crate::engine::narration::{
     HideableConcept, ViewOptions, highest_competing_vote, reported_votes,
 };
@@ -39,6 +40,8 @@ pub struct Tally {
     pub quorum_size: Option<usize>,
     /// Whether the last step changed one of the replies.
     pub has_changed: bool,
+    /// The rejection that the last step delivered to this scout or commander, if any.
+    pub rejection: Option<Rejection>,
 }
 
 /// What the leader has heard from one acceptor.
@@ -119,7 +122,8 @@ impl Tally {
             Some(_) | None => (acceptor, reply),
         };
         let replies: Vec<_> = before.replies.iter().map(update).collect();
-        Some(Self { has_changed: replies != before.replies, replies, ..before })
+        let rejection = Rejection::in_step(step, envelope);
+        Some(Self { has_changed: replies != before.replies, rejection, replies, ..before })
     }
 
     /// Returns the tally for `request`, or `None` if it has no scout or commander, or is hidden.
@@ -152,6 +156,7 @@ impl Tally {
             replies: replies_in(quorum),
             quorum_size: (!view.hides_enabled_bug(context)).then(|| quorum.size()),
             has_changed: false,
+            rejection: None,
         })
     }
 }

@@ -162,16 +162,17 @@ impl<'a> Story<'a> {
         self.step.and_then(Milestone::of).is_some()
     }
 
-    /// Returns what to highlight. A delivered rejection comes first, if it is marked in red.
+    /// Returns what to highlight. A delivered rejection comes first, unless it is late.
     /// Otherwise, a page highlights what was just sent, and an interactive screen what moves next.
     /// At a milestone, free play looks back instead, to the message that brought it about.
     pub(super) fn highlight(&self, run: &RunTree) -> Highlight {
-        let is_red = |reply| {
+        let is_awaited_rejection = |reply| {
             let rejection = run.last_step().and_then(|step| Rejection::in_step(step, reply));
-            self.marks_rejections_and_quorums && rejection.is_some_and(Rejection::can_preempt)
+            self.marks_rejections_and_quorums
+                && rejection.is_some_and(|rejection| !rejection.is_late())
         };
         match self.subject {
-            Some(Subject::Delivered(reply)) if is_red(reply) => Highlight::Subject,
+            Some(Subject::Delivered(reply)) if is_awaited_rejection(reply) => Highlight::Subject,
             Some(_) if self.mode.is_free_play() && self.is_at_milestone() => {
                 Highlight::MilestoneSubject
             }

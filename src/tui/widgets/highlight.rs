@@ -86,7 +86,7 @@ fn token_style(token: &str, style: Style, command_style: CommandStyle) -> Style 
 
 /// Returns the style of a rejection's text, arrow and cross.
 pub(super) const fn rejection_style(rejection: Rejection) -> Style {
-    if rejection.can_preempt() { theme::FAULT } else { theme::HARMLESS_REJECTION }
+    if rejection.can_preempt() { theme::FAULT } else { theme::GRAY_REJECTION }
 }
 
 /// Returns the style of the arrow or dot of `envelope`: that of its `rejection`, and otherwise the

@@ -57,8 +57,8 @@ pub(super) const KEYCAP: Style = bold_on_background(BLACK, Color::Indexed(252));
 /// A highlighted message that rejects a ballot.
 pub(super) const REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(124));
 /// A rejection that can't preempt its leader, and the same when it is highlighted.
-pub(super) const HARMLESS_REJECTION: Style = PLAIN.fg(GRAY);
-pub(super) const HARMLESS_REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(242));
+pub(super) const GRAY_REJECTION: Style = PLAIN.fg(GRAY);
+pub(super) const GRAY_REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(242));
 /// A fill that belongs to no ballot. It is slate blue, because gray would look like reverse video.
 pub(super) const NEUTRAL_FILL: Style = bold_on_background(WHITE, Color::Indexed(60));
 

@@ -20,7 +20,7 @@ use paxoscope::engine::narration::Milestone;
 use paxoscope::engine::protocol::{Cluster, ProcessId};
 use paxoscope::engine::sim::{Action, Envelope, Step};
 use paxoscope::tui::app::Session;
-use paxoscope::tui::scene::picture::{Prominence, Rejection};
+use paxoscope::tui::scene::picture::Prominence;
 use paxoscope::tui::widgets::screens::phone;
 use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::{Color, Modifier};
@@ -78,9 +78,8 @@ fn assert_delivery_is_named(screen: &DrawnScreen, tui: &Tui) -> bool {
     let is_reply = matches!(envelope.from, ProcessId::Acceptor(_));
     assert!(names_sender || !is_reply && assert_wires_are_true(tui).contains(envelope), "{screen}");
     assert!(text.contains(&envelope.message.kind().to_string()), "{screen}");
-    let rejection = tui.scene().picture.messages.last().unwrap().rejection;
-    let is_red = rejection.is_some_and(Rejection::can_preempt);
-    let is_pointed_out = is_red || is_at_milestone(tui);
+    let is_late = tui.scene().picture.messages.last().unwrap().is_late_rejection();
+    let is_pointed_out = envelope.message.is_rejection() && !is_late || is_at_milestone(tui);
     assert_eq!(
         screen.is_filled(label),
         is_pointed_out && tui.world().is_up(envelope.from),

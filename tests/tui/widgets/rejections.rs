@@ -96,6 +96,8 @@ fn rejection_with_a_lower_ballot_is_neither_red_nor_late() {
         let mut tui = sandbox_after("elect L0; phase1 L0 A1 A2; propose L0 1 A");
         tui.apply("deliver L0>A0 p2a").press(panel_keys);
         assert!(!has_red(tui.shows("✗").does_not_show("late")), "{}", tui.text());
+        tui.apply("deliver A0>L0 p2b");
+        assert!(!has_red(tui.shows("✗")), "{}", tui.text());
     }
 }
 
@@ -127,4 +129,10 @@ fn leader_that_is_preempted_during_its_election_says_so_at_once() {
     let scene = tui.shows("L0 is preempted").shows("preempted by 1.1").scene();
     let badge = scene.picture.node("L0".parse().unwrap()).unwrap().badge;
     assert_eq!(badge, Some(NodeBadge::Preempted));
+}
+
+#[test]
+fn delivered_rejection_with_a_lower_ballot_still_says_what_it_rejects() {
+    let mut tui = sandbox_after("option lower_p2b exit; elect L0; phase1 L0 A0 A1; drop L0>A2");
+    tui.apply("propose L0 1 A; deliver L0>A2; deliver A2>L0").shows(" rejects 0.0");
 }

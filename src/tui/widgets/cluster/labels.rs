@@ -557,7 +557,7 @@ impl MessageLabel<'_> {
         match (self.message.prominence, self.message.state) {
             (Prominence::Selected, _) => SELECTED.patch(BOLD),
             _ if self.is_highlighted() && can_preempt => REJECTION_FILL,
-            _ if self.is_highlighted() && is_rejection => theme::HARMLESS_REJECTION_FILL,
+            _ if self.is_highlighted() && is_rejection => theme::GRAY_REJECTION_FILL,
             _ if self.is_highlighted() => match envelope.message.ballot() {
                 Some(ballot) => theme::highlighted_message_fill(ballot.leader),
                 None => NEUTRAL_FILL,

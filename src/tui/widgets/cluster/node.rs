@@ -26,7 +26,7 @@ use crate::engine::sim::{FailureDetector, ProcessField};
 use crate::engine::wording::{comma_separated, format_count};
 use crate::tui::scene::box_contents::{ReplyStatus, Tally, VisibleField};
 use crate::tui::scene::picture::{NameView, NodeBadge, ProcessBox};
-use crate::tui::widgets::highlight::highlight_notation;
+use crate::tui::widgets::highlight::{highlight_notation, rejection_style};
 use crate::tui::widgets::text::{
     display_width, draw_lines, first_fitting_text, format_seconds, nth_row, role_name,
 };
@@ -320,7 +320,9 @@ pub(super) fn tally_line(
         let dots = tally.replies.iter().map(|(_, reply)| match reply {
             ReplyStatus::Counted => Span::styled("●", process_name_style(node.name.process)),
             ReplyStatus::Missing => Span::raw("○"),
-            ReplyStatus::Rejected => Span::styled("✗", FAULT.patch(BOLD)),
+            ReplyStatus::Rejected => {
+                Span::styled("✗", tally.rejection.map_or(FAULT, rejection_style).patch(BOLD))
+            }
         });
         Some(Itertools::intersperse(dots, Span::raw(gap)).collect::<Line<'_>>())
     };
