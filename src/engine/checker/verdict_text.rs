@@ -272,7 +272,7 @@ impl VerdictWriter<'_> {
             format!("{} is {}'s {ballot}", self.ballot_text(ballot), ballot.leader)
         };
         let ballots = join_with_and(named.into_iter().map(describe));
-        format!(" In the picture, ballot {ballots}.")
+        format!(" In this run, ballot {ballots}.")
     }
 
     /// Explains the steps that may look artificial: restarts, and proposals without a replica.
