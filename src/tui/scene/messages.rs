@@ -199,7 +199,7 @@ fn prominence(
 ///
 /// The messages that the last step sent are *narrated*, and never fold. The next message is narrated
 /// too, unless [a milestone has just caused a broadcast](has_milestone_caused_broadcast), or it is
-/// [a late rejection that would hide one](would_late_rejection_hide_requests).
+/// [a late rejection, and requests are waiting](would_late_rejection_hide_requests).
 ///
 /// An acceptor without a narrated message keeps the label of one message that is in focus. If there
 /// is no focus, it keeps a label only if it has a single message.

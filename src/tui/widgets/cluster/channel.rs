@@ -17,8 +17,9 @@
 //!
 //! **A route depends on the two boxes that it connects,** so that a wire stays in place while other
 //! messages come and go. If the foot is opposite the hub, the wire is straight. Otherwise it takes the
-//! hub's left or right port, whichever is on the side of the foot. It leaves that route only if
-//! something else needs the same cells.
+//! hub's left or right port, whichever is on the side of the foot. A wire leaves that route in only
+//! two cases. The requests of a fan all use the port of the rightmost one, so some of them move when
+//! a delivery splits the fan. And a wire makes way if something else needs the same cells.
 //!
 //! The caller has already placed the feet. The rest takes four steps:
 //!
@@ -184,8 +185,9 @@ fn fans(trees: &[Tree], plan: Plan) -> Vec<Fan<'_>> {
     chain(labels_above_buses, joined).sorted_by_key(Fan::sort_key).collect()
 }
 
-/// Moves the ports of `fans` apart where they collide. A straight wire keeps its port. If two fans
-/// want the same port, the one whose feet are nearer the hub moves toward the middle of the hub.
+/// Moves the ports of `fans` apart where they collide, and where their buses would overlap. A straight
+/// wire keeps its port if possible. If two fans want the same port, the one whose feet are nearer the
+/// hub moves toward the middle of the hub.
 fn place_ports(fans: &mut [Fan<'_>]) {
     for index in 1..fans.len() {
         let (left, right) = (&fans[index - 1], &fans[index]);
@@ -233,9 +235,9 @@ fn insert_label<'t>(
     let gap_start = fans[..index].last().map_or(0, |left| left.port_end() + 1);
     let left_end = |fan: &Fan<'_>| if plan.bus_depth == 0 { fan.span().x } else { fan.port_x };
     let gap_end = fans.get(index).map_or(right_limit, |right| right_limit.min(left_end(right) - 1));
-    // The label doesn't move past the place where its trail can be straight, unless it has to.
+    // The label stops where its trail can be straight, if it has its preferred width there.
     let straight_x = if foot.may_slide { foot.column.x + 1 } else { foot.x };
-    let is_room_at_straight_x = faces(hub, straight_x) && straight_x + min_width <= gap_end;
+    let is_room_at_straight_x = faces(hub, straight_x) && straight_x + preferred_width <= gap_end;
     let leftmost_x = if is_room_at_straight_x { straight_x } else { hub.x + 1 };
 
     let preferred_x = delivered.port_x.min(gap_end.saturating_sub(preferred_width));
@@ -251,6 +253,8 @@ fn insert_label<'t>(
 fn push_ports_left(fans: &mut [Fan<'_>], gap: u16) {
     let mut next_port_x = u16::MAX;
     for fan in fans.iter_mut().rev() {
+        // Two wires that are close together look better than a straight wire with a kink.
+        let gap = if fan.is_straight() { 1 } else { gap };
         let before_next_port = next_port_x.saturating_sub(fan.port_width() + gap);
         fan.port_x = fan.port_x.min(before_next_port).min(fan.tree.hub.right() - 2);
         next_port_x = fan.port_x;
@@ -343,7 +347,7 @@ impl<'t> Fan<'t> {
         fan
     }
 
-    /// Sorts fans by their hubs, and then by the place among their feet that is nearest their port.
+    /// Sorts fans by their hubs, and then by the `x` of their port, limited to the range of their feet.
     fn sort_key(&self) -> (Position, u16) {
         let (first, last) = self.outer_feet();
         (self.tree.hub.as_position(), self.port_x.clamp(first, last))

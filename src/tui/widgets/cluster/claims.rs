@@ -61,8 +61,9 @@ fn short_label(delivered: LaneMessage<'_>) -> Claim<'_> {
 
 /// Returns the claim for a label of the `delivered` message such as `▲ A0 p1b(0.1,⟨0.0,1,A⟩)`.
 ///
-/// Returns `None` if that label would leave no room for a port at its hub, unless the user is reading
-/// a page or picking a message. It would take the place of all the hub's wires.
+/// Returns `None` if that label would leave no room for a port, because the hub would then lose all
+/// its wires. A user who is reading a page or picking a message needs the contents more than the
+/// wires, so the claim is always made then.
 fn complete_label(delivered: LaneMessage<'_>) -> Option<Claim<'_>> {
     let width = delivered.label.min_complete_width();
     let fills_hub = delivered.course() == Course::AtHub

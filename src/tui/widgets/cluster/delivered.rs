@@ -91,7 +91,7 @@ pub(super) fn place_label(spot: &LabelSpot<'_>, texts: &[Rect], wires: &[Rect]) 
         );
         grow_right(spot.area, spot.message.column.lane, obstacles)
     };
-    let wire = if spot.route.is_some() { WireState::ShowsEnds } else { WireState::Ignored };
+    let wire = if spot.route.is_some() { WireState::ShowsEnds } else { WireState::NotConsidered };
     let label = MessageLabel { wire, ..spot.message.label };
     // The contents may come right up to a wire, but anything optional keeps its distance.
     let room_for_contents = grown_up_to_wires(1).width.min(label.compact_width());

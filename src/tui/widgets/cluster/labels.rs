@@ -97,7 +97,7 @@ pub(super) struct MessageLabel<'a> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum WireState {
     /// The label names the ends of its message as far as it has room.
-    Ignored,
+    NotConsidered,
     /// A wire shows the ends and the direction of the message, so the label need not.
     ShowsEnds,
     /// The label has no wire although others do, so it has to name its receiver.
@@ -322,7 +322,8 @@ impl MessageLabel<'_> {
     fn gap_after(self, wording: Wording) -> u16 {
         let has_spaces = matches!(wording.contents, Contents::WithPvalues(Detail::Full));
         let is_at_receiver = self.anchor == self.message.envelope.to;
-        let has_shorter_form = wording.ends == NamedEnds::Both && (has_spaces || is_at_receiver);
+        let may_omit_receiver = is_at_receiver && self.wire != WireState::Missing;
+        let has_shorter_form = wording.ends == NamedEnds::Both && (has_spaces || may_omit_receiver);
         if has_shorter_form && self.message.is_in_flight() {
             // A highlight is padded with a blank of its own.
             1 + u16::from(self.is_highlighted())
@@ -445,8 +446,8 @@ impl MessageLabel<'_> {
         match self.wire {
             WireState::ShowsEnds => &[Neither],
             WireState::Missing => &[Both, Receiver],
-            WireState::Ignored if is_at_receiver => &[Both, Sender, Neither],
-            WireState::Ignored => &[Both, Neither],
+            WireState::NotConsidered if is_at_receiver => &[Both, Sender, Neither],
+            WireState::NotConsidered => &[Both, Neither],
         }
     }
 

@@ -110,7 +110,7 @@ impl<'a> LaneMessage<'a> {
                 anchor: column.process,
                 direction: column.direction_of(message.envelope),
                 picture: layout.picture,
-                wire: WireState::Ignored,
+                wire: WireState::NotConsidered,
             };
             let in_row_of_hub =
                 layout.nodes.iter().filter(|node| hub.is_some_and(|hub| node.box_area.y == hub.y));

@@ -391,7 +391,7 @@ impl<'a> CellMessages<'a> {
                 Direction::Right
             },
             picture,
-            wire: WireState::Ignored,
+            wire: WireState::NotConsidered,
         };
         // List a delivered message only if it is highlighted or takes no room from a field.
         let is_listed = |label: &MessageLabel<'_>| {
