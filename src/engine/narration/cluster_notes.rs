@@ -7,7 +7,7 @@ use super::phrases::{MAX_LISTED, format_n_more};
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{
     CommandId, CommanderBranch, Configuration, HandlerBranch, Leader, LeaderId, PValue, Phase,
-    ProcessId, QuorumTally, Slot,
+    ProcessId, QuorumTally, Replica, Slot,
 };
 use crate::engine::sim::{AwaitedReply, Step, WaitCause, WaitForReply, World};
 use crate::engine::wording::{format_count, join_with_and};
@@ -161,11 +161,8 @@ pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String>
 /// Returns a note for a run without a next step, if a running replica is behind and cut off.
 pub(crate) fn missed_decision_note(world: &World) -> Option<String> {
     let leader = world.current_leader()?.id;
-    let highest_slot_out = world.most_advanced_replica().slot_out;
-    let mut running = world.replicas().iter().filter(|node| node.up).map(|node| &node.state);
-    let replica = running.find(|replica| {
-        replica.slot_out < highest_slot_out && !world.can_exchange_messages(leader, replica.id)
-    })?;
+    let replica = replicas_that_lack_a_decision(world)
+        .find(|replica| !world.can_exchange_messages(leader, replica.id))?;
     Some(format!(
         "{} lacks slot {}'s decision, and is cut off from {leader}.",
         replica.id, replica.slot_out
@@ -182,16 +179,22 @@ pub(crate) fn lagging_replica_note(world: &World) -> Option<String> {
         let has_incoming_message = world.network().all_copies().any(|envelope| envelope.to == id);
         world.can_exchange_messages(leader, id) && !has_incoming_message
     };
-    let highest_slot_out = world.most_advanced_replica().slot_out;
-    let lagging = world
-        .replicas()
-        .iter()
-        .filter(|node| node.up)
-        .map(|node| &node.state)
-        .filter(|replica| replica.slot_out < highest_slot_out && !replica.awaits_decision())
+    let lagging = replicas_that_lack_a_decision(world)
+        .filter(|replica| !replica.awaits_decision())
         .find(|replica| is_reachable_and_idle(replica.id.into()))?;
     Some(format!(
         "{} has missed slot {}'s decision. A later decision will reveal that.",
         lagging.id, lagging.slot_out
     ))
+}
+
+/// Returns the running replicas that lack the decision for their `slot_out`, although another
+/// replica has performed that slot.
+fn replicas_that_lack_a_decision(world: &World) -> impl Iterator<Item = &Replica> {
+    let highest_slot_out = world.most_advanced_replica().slot_out;
+    let running = world.replicas().iter().filter(|node| node.up).map(|node| &*node.state);
+    // A replica that has lost `slot_out` in a crash is behind, but may still have the decision.
+    running.filter(move |replica| {
+        replica.slot_out < highest_slot_out && !replica.decisions.contains_key(&replica.slot_out)
+    })
 }

@@ -205,3 +205,10 @@ fn missed_p1a_is_still_resent_if_a_bug_silences_another_acceptor() {
     tui.apply("option bugs +keep_first_accepted");
     tui.press_until("space", 30, |tui| tui.text().contains("sends decision"));
 }
+
+#[test]
+fn end_of_an_experiment_does_not_name_a_cut_off_replica_that_has_the_decision() {
+    let mut tui = slide(32, 1);
+    tui.enter(":", "deliver all; option stable -replica.slot_out; restart R1; partition R1");
+    tui.press("> > >").shows("Nothing is left to do").does_not_show("R1 lacks");
+}

@@ -194,3 +194,11 @@ fn slide_gets_its_command_chosen_without_a_p1a_after_a_phase_2_message_is_lost()
         });
     }
 }
+
+#[test]
+fn replica_that_has_lost_only_its_slot_out_is_not_said_to_lack_a_decision() {
+    let mut tui = sandbox_after("elect L0; put k a; deliver all");
+    tui.enter(":", "option stable -replica.slot_out; restart R0");
+    assert_eq!(tui.world().replicas()[0].state.slot_out.0, 1);
+    tui.does_not_show("has missed");
+}
