@@ -209,3 +209,11 @@ fn output_says_how_to_type_keys_and_then_only_what_is_new_until_esc() {
         assert!(!answers[2].contains(part) && answers[3].contains(part), "{part}: {output}");
     }
 }
+
+#[test]
+fn next_milestone_is_not_refused_in_a_timed_run_that_can_decide() {
+    let lines = "t\ng\ng\ncrash R1\ng\ng\nrestart R1\npartition R0 | L1\n>\n>\n";
+    let output = run_plain(&["sandbox"], lines);
+    let last_answer = output.rsplit("\n> ").nth(1).unwrap();
+    assert!(last_answer.contains("Next: "), "no step was taken: {last_answer}");
+}

@@ -220,7 +220,8 @@ fn milestone_notice(play: &FreePlay) -> Option<String> {
     is_reconfiguration.then(|| format!("{}.", milestone.describe(play.view())))
 }
 
-/// A stuck run never runs out of steps in timed mode, because its timers keep firing.
+/// Returns `true` if a timed run has stalled, and can't decide any further slot. Such a run never
+/// runs out of steps, because its timers keep firing.
 fn is_timed_run_stuck_for_good(run: &RunTree) -> bool {
     let Some(clock) = run.clock() else {
         return false;
@@ -229,11 +230,8 @@ fn is_timed_run_stuck_for_good(run: &RunTree) -> bool {
         // Take the recorded steps first. Unlike the timers, they come to an end.
         return false;
     }
-    let (state, now) = (run.state(), clock.now());
-    if ProgressVerdict::of(state, Some(clock)).is_stuck() {
-        clock.is_stalled(now) && !ProgressVerdict::may_finish_open_slot(state, Some(clock))
-    } else {
-        let stall = clock.diagnose_stall(&state.world, now);
-        stall.is_some_and(|stall| stall.needs_intervention())
-    }
+    let state = run.state();
+    clock.is_stalled(clock.now())
+        && ProgressVerdict::of(state, Some(clock)).is_stuck()
+        && !ProgressVerdict::may_finish_open_slot(state, Some(clock))
 }
