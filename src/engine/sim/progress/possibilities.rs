@@ -268,13 +268,17 @@ impl<'a> PossibleFutures<'a> {
         if !is_connected_to_quorum(Phase::Two) {
             return false;
         }
+        // With this bug, replies to earlier ballots count as promises. They may come from acceptors
+        // that are no longer reachable.
+        let may_complete_phase_1 =
+            is_connected_to_quorum(Phase::One) || world.context().options.has_bug(Bug::StaleP1b);
         let scout = leader.scouts.get(&ballot);
         leader.active
             || self.has_adopted_or_preempted_in_flight(leader)
             || scout.is_some_and(|scout| {
                 self.may_collect_enough_replies(leader, scout.quorum(world.context()), ballot, None)
             })
-            || is_connected_to_quorum(Phase::One)
+            || may_complete_phase_1
                 && (scout.is_some() || self.may_start_election_unprovoked(leader))
     }
 
