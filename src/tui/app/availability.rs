@@ -154,9 +154,7 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
         AppCommand::ReplayWithoutBug if !world.context().quorums_intersect() => {
             Err(InputError::ReplayNeedsSafeQuorums)
         }
-        AppCommand::ReplayWithoutBug if !deviates_after_correct_start(input.run.with_steps()) => {
-            Err(InputError::NoStepAffectedByBug)
-        }
+        AppCommand::ReplayWithoutBug => check_deviates_after_correct_start(input.run.with_steps()),
         _ => Ok(()),
     }
 }
@@ -180,11 +178,16 @@ fn check_some_leader_has_rival(world: &World) -> Result<(), InputError> {
     }
 }
 
-/// Returns `true` if `run` began as correct Paxos and a later step deviated from it.
-fn deviates_after_correct_start(run: &RunTree) -> bool {
-    let has_correct_start =
-        run.step_at(1).is_some_and(|step| !step.before.monitor.has_deviated_from_correct_paxos());
-    has_correct_start && run.state().monitor.has_deviated_from_correct_paxos()
+/// Checks that `run` began as correct Paxos, and that a later step deviated from it.
+fn check_deviates_after_correct_start(run: &RunTree) -> Result<(), InputError> {
+    if !run.state().monitor.has_deviated_from_correct_paxos() {
+        return Err(InputError::NoStepAffectedByBug);
+    }
+    let initial_state = run.step_at(1).map_or(run.state(), |step| &step.before);
+    if initial_state.monitor.has_deviated_from_correct_paxos() {
+        return Err(InputError::StartAffectedByBug);
+    }
+    Ok(())
 }
 
 /// Returns the bug or the unsafe quorums whose counterexample the user may see.

@@ -74,7 +74,7 @@ fn impossible_faults_are_rejected_with_a_reason() {
         ("h", "No link is cut."),
         ("d", "No message is in flight."),
         ("f y", "No node is waiting for a reply."),
-        ("F", "No bug has affected this run"),
+        ("F", "No bug has affected this run, so"),
         ("c A 7", "This cluster has no A7."),
         ("e A 0", "A0 is not a leader."),
         ("f w L 0", "L0 is not an acceptor."),
@@ -82,6 +82,16 @@ fn impossible_faults_are_rejected_with_a_reason() {
         let mut tui = sandbox();
         tui.press(keys).shows(reason);
         assert_eq!(tui.step_number(), 0, "{keys}");
+    }
+}
+
+#[test]
+fn replay_without_the_bug_says_if_the_bug_affected_the_initial_state() {
+    let scenario = "Scenario(format: 1, options: (start: run, bugs: [no_tiebreak]))";
+    let mut tui = sandbox();
+    tui.app.open_file_contents("run.ron", scenario).unwrap();
+    for keys in ["F", "space F"] {
+        tui.press(keys).shows("A bug affected this run before its first step");
     }
 }
 

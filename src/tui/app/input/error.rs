@@ -86,10 +86,10 @@ pub(crate) enum InputError {
     NoClient,
     #[error("No client is up.")]
     NoClientIsUp,
-    #[error(
-        "No bug has affected this run, or one did from the start, so there is no step to replay."
-    )]
+    #[error("No bug has affected this run, so there is no step to replay.")]
     NoStepAffectedByBug,
+    #[error("A bug affected this run before its first step, so there is no step to replay.")]
+    StartAffectedByBug,
     #[error(
         "A replay in correct Paxos needs quorums that overlap. Press <kbd>o</kbd> to change them."
     )]
