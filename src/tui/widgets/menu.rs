@@ -150,8 +150,18 @@ pub(super) fn draw_for_touch_screen(
     }
 }
 
-/// Returns the title, the selection and the rows of `overlay` in words, or `None` if it isn't a menu.
-pub(super) fn menu_as_plain_text(overlay: &Overlay) -> Option<(String, String, Vec<String>)> {
+/// A menu in words, for line mode and screen readers.
+#[derive(Default)]
+pub(super) struct PlainTextMenu {
+    pub(super) title: String,
+    /// A sentence that says which row is selected, or that the list is empty.
+    pub(super) selection: String,
+    /// All headings and rows, neither scrolled nor truncated.
+    pub(super) rows: Vec<String>,
+}
+
+/// Returns `overlay` in words, or `None` if it isn't a menu.
+pub(super) fn menu_as_plain_text(overlay: &Overlay) -> Option<PlainTextMenu> {
     list_of(overlay, InputDevice::Keyboard).map(|list| list.to_plain_text())
 }
 
@@ -300,8 +310,7 @@ impl GroupedList {
         }
     }
 
-    /// Returns the title, the selection, and all headings and rows, neither scrolled nor truncated.
-    fn to_plain_text(&self) -> (String, String, Vec<String>) {
+    fn to_plain_text(&self) -> PlainTextMenu {
         let row_text = |row: &ListRow| match row.value.trim_matches(['◂', '▸', ' ']) {
             "" => row.label.clone(),
             value => format!("{}: {value}", row.label),
@@ -315,7 +324,7 @@ impl GroupedList {
             HeadingOrRow::Heading(group) => group.to_owned(),
             HeadingOrRow::Row(_, row) => format!("  {}", row_text(row)),
         });
-        (self.title.clone(), selection, lines.collect())
+        PlainTextMenu { title: self.title.clone(), selection, rows: lines.collect() }
     }
 
     fn height(&self) -> u16 {

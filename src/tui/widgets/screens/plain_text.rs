@@ -37,7 +37,8 @@ pub(super) fn home_passages(app: &App) -> Vec<String> {
 /// Returns the contents of `overlay`, without its explanation, which is in the status lines.
 pub(super) fn overlay_passages(overlay: &Overlay) -> Vec<String> {
     let typed = overlay.text_input().map(TextInput::text).unwrap_or_default();
-    let (title, selection, rows) = menu::menu_as_plain_text(overlay).unwrap_or_default();
+    let menu::PlainTextMenu { title, selection, rows } =
+        menu::menu_as_plain_text(overlay).unwrap_or_default();
     match overlay {
         Overlay::Help(help) => {
             vec![format!("Help: {}\n{}", help.page(), to_passage(&help::lines(help.page())))]
