@@ -82,6 +82,20 @@ fn export_neither_overwrites_a_file_nor_prints_an_empty_figure() {
 }
 
 #[test]
+fn reference_sheet_can_be_named_before_or_after_the_options() {
+    let dir = tempdir().unwrap();
+    for sheet in ["pseudocode", "log-format"] {
+        let printed = run(&dir, &format!("handout {sheet}")).out;
+        assert!(printed.starts_with("# "), "{printed}");
+        for arguments in [format!("-o out.md {sheet}"), format!("{sheet} -o out.md")] {
+            assert_eq!(run(&dir, &format!("handout {arguments}")).err, "");
+            assert_eq!(fs::read_to_string(dir.path().join("out.md")).unwrap(), printed);
+            fs::remove_file(dir.path().join("out.md")).unwrap();
+        }
+    }
+}
+
+#[test]
 fn small_file_that_would_take_very_long_is_refused_with_its_limit() {
     let dir = tempdir().unwrap();
     let choice = r#"(text: "t", why: "w"),"#;

@@ -3,7 +3,7 @@
 //! A lesson's page has one or more *frames*: what it shows between two key presses.
 
 use std::ops::Range;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 
@@ -24,45 +24,40 @@ use crate::tui::scene::Scene;
 use crate::tui::widgets;
 use crate::tui::widgets::DisplayOptions;
 
+const LOG_FORMAT: &str = include_str!("../../../assets/handout/log-format.md");
+
 #[derive(clap::Args, Debug)]
-#[command(
-    arg_required_else_help = false,
-    args_conflicts_with_subcommands = true,
-    subcommand_negates_reqs = true
-)]
 pub(crate) struct Args {
-    /// Lesson id or file to print as HTML, with answers and speaker notes
-    #[arg(value_name = "LESSON", required = true)]
-    name: Option<String>,
+    /// Lesson id or file to print as HTML, with answers and speaker notes.
+    /// Two special names print a reference sheet as Markdown instead:
+    ///   pseudocode  the pseudocode of all roles, with a lesson for each line
+    ///   log-format  the log format that `check-log` reads, with logging helpers
+    #[arg(value_name = "LESSON", verbatim_doc_comment)]
+    name: String,
     /// Omit speaker notes, and what follows a quiz question or a task on its page
     #[arg(long)]
     no_answers: bool,
     /// File to create, or `-` for standard output (never overwrites)
-    #[arg(short, long, value_name = "FILE", default_value = "-", global = true)]
+    #[arg(short, long, value_name = "FILE", default_value = "-")]
     output: PathBuf,
-    #[command(subcommand)]
-    kind: Option<HandoutKind>,
-}
-
-#[derive(clap::Subcommand, Debug)]
-enum HandoutKind {
-    /// Print the pseudocode of all roles, with a lesson for each line
-    Pseudocode,
-    /// Print the log format that `check-log` reads, with logging helpers
-    LogFormat,
 }
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    let audience = if args.no_answers { Audience::Student } else { Audience::Lecturer };
-    let text = match &args.kind {
-        Some(HandoutKind::Pseudocode) => pseudocode_handout(),
-        Some(HandoutKind::LogFormat) => {
-            include_str!("../../../assets/handout/log-format.md").to_owned()
-        }
-        None => lesson_handout(args.name.as_deref().unwrap_or_default(), audience)?,
-    };
-    file_io::write_new_file(&args.output, &text)?;
+    match args.name.as_str() {
+        "pseudocode" => write_reference_sheet(&args.output, &pseudocode_handout())?,
+        "log-format" => write_reference_sheet(&args.output, LOG_FORMAT)?,
+        _ => write_lesson_handout(args)?,
+    }
     Ok(ExitCode::SUCCESS)
+}
+
+fn write_reference_sheet(path: &Path, markdown: &str) -> Result<(), CliError> {
+    file_io::write_new_file(path, markdown)
+}
+
+fn write_lesson_handout(args: &Args) -> Result<(), CliError> {
+    let audience = if args.no_answers { Audience::Student } else { Audience::Lecturer };
+    file_io::write_new_file(&args.output, &lesson_handout(&args.name, audience)?)
 }
 
 fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
