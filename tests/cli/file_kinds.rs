@@ -96,6 +96,20 @@ fn reference_sheet_can_be_named_before_or_after_the_options() {
 }
 
 #[test]
+fn handout_is_not_written_under_the_name_of_another_format() {
+    let dir = file_of_each_kind();
+    for (name, file, advice) in [
+        ("deck.ron", "lab.pdf", "in a browser and print it"),
+        ("deck.ron", "lab.md", "must end in .html"),
+        ("pseudocode", "code.pdf", "must end in .md"),
+        ("log-format", "format.html", "must end in .md"),
+    ] {
+        assert_refused(&dir, &format!("handout {name} -o {file}"), advice);
+        assert!(!dir.path().join(file).exists(), "{file}");
+    }
+}
+
+#[test]
 fn small_file_that_would_take_very_long_is_refused_with_its_limit() {
     let dir = tempdir().unwrap();
     let choice = r#"(text: "t", why: "w"),"#;

@@ -149,7 +149,7 @@ pub(crate) fn run(args: &Args, flags: &DisplayFlags) -> Result<ExitCode, CliErro
 
 /// Fails if the extension of the output file promises another format.
 fn check_name_fits_format(args: &Args) -> Result<(), ExportError> {
-    let extension = args.output.extension().map(|text| text.to_string_lossy().to_lowercase());
+    let extension = file_io::lowercase_extension(&args.output);
     match (args.format, extension.as_deref()) {
         (ExportFormat::Svg, None | Some("svg")) => Ok(()),
         (ExportFormat::Svg, Some(_)) => Err(ExportError::NotAnSvgName),

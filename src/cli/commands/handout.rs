@@ -52,10 +52,21 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 }
 
 fn write_reference_sheet(path: &Path, markdown: &str) -> Result<(), CliError> {
+    if !matches!(file_io::lowercase_extension(path).as_deref(), None | Some("md" | "txt")) {
+        let message = "a reference sheet is Markdown, so its name must end in .md or .txt; to get \
+                       another format, convert it, as in `pandoc sheet.md -o sheet.pdf`";
+        return Err(CliError::Usage(message.to_owned()));
+    }
     file_io::write_new_file(path, markdown)
 }
 
 fn write_lesson_handout(args: &Args) -> Result<(), CliError> {
+    let extension = file_io::lowercase_extension(&args.output);
+    if !matches!(extension.as_deref(), None | Some("html" | "htm")) {
+        let message = "a lesson's handout is HTML, so its name must end in .html; to get a PDF, \
+                       open the handout in a browser and print it to a file";
+        return Err(CliError::Usage(message.to_owned()));
+    }
     let audience = if args.no_answers { Audience::Student } else { Audience::Lecturer };
     file_io::write_new_file(&args.output, &lesson_handout(&args.name, audience)?)
 }
