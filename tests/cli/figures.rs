@@ -240,7 +240,6 @@ fn student_handout_is_written_to_a_new_file_and_does_not_narrate_the_step_of_a_q
     std::fs::write(directory.path().join("quiz.ron"), lesson).unwrap();
     let arguments = ["handout", "quiz.ron", "--no-answers", "-o", "quiz.html"];
     assert_eq!(paxoscope(directory.path(), &arguments).out, "");
-    assert_eq!(paxoscope(directory.path(), &arguments).code, Some(2), "the file exists");
     let for_students = std::fs::read_to_string(directory.path().join("quiz.html")).unwrap();
     let for_lecturer = paxoscope(directory.path(), &["handout", "quiz.ron"]).out;
     for spoiler in ["must propose A", "B → A"] {

@@ -109,6 +109,37 @@ fn handout_is_not_written_under_the_name_of_another_format() {
     }
 }
 
+/// The commands that replace a file, each with the name of such a file.
+const REGENERATING_COMMANDS: [(&str, &str); 2] =
+    [("handout deck.ron", "plan.html"), ("export deck.ron --view screen", "figure.svg")];
+
+#[test]
+fn regenerated_handout_or_figure_replaces_the_old_one() {
+    let dir = tempdir().unwrap();
+    for (command, file) in REGENERATING_COMMANDS {
+        for title in ["Frist", "Corrected"] {
+            fs::write(dir.path().join("deck.ron"), LESSON.replace("First", title)).unwrap();
+            assert_eq!(run(&dir, &format!("{command} -o {file}")).err, "");
+            assert!(fs::read_to_string(dir.path().join(file)).unwrap().contains(title), "{file}");
+        }
+    }
+}
+
+#[test]
+fn handout_or_figure_never_replaces_a_lesson_a_run_or_a_log_whatever_its_name() {
+    let dir = file_of_each_kind();
+    for (command, file) in REGENERATING_COMMANDS {
+        for work in ["deck.ron", "run.ron", "run.log"] {
+            let contents = fs::read(dir.path().join(work)).unwrap();
+            fs::write(dir.path().join(file), &contents).unwrap();
+            assert_refused(&dir, &format!("{command} -o {file}"), "already exists");
+            assert_eq!(fs::read(dir.path().join(file)).unwrap(), contents);
+        }
+        fs::write(dir.path().join("notes"), "<p>My notes</p>").unwrap();
+        assert_refused(&dir, &format!("{command} -o notes"), "already exists");
+    }
+}
+
 #[test]
 fn small_file_that_would_take_very_long_is_refused_with_its_limit() {
     let dir = tempdir().unwrap();

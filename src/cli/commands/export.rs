@@ -30,8 +30,9 @@ pub(crate) struct Args {
     /// Scenario, saved run, lesson, or page such as slides/31; `-` reads standard input
     #[arg(value_name = "FILE|LESSON")]
     name: String,
-    /// File to create, or `-` for standard output (never overwrites)
-    #[arg(short, long, value_name = "FILE", default_value = "-")]
+    /// File to write, or `-` for standard output. An existing .svg file is
+    /// replaced, but no other file is
+    #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
     /// Output format
     #[arg(long, value_enum, default_value_t = ExportFormat::Svg)]
@@ -143,7 +144,10 @@ pub(crate) fn run(args: &Args, flags: &DisplayFlags) -> Result<ExitCode, CliErro
     check_name_fits_format(args)?;
     let session = load::load_run_or_lesson(&args.name)?;
     let output = export(session, args, flags.display_options_for_file())?;
-    file_io::write_new_file(&args.output, &output)?;
+    match args.format {
+        ExportFormat::Svg => file_io::write_or_replace_markup(&args.output, &output)?,
+        ExportFormat::Text | ExportFormat::Log => file_io::write_new_file(&args.output, &output)?,
+    }
     Ok(ExitCode::SUCCESS)
 }
 

@@ -37,8 +37,9 @@ pub(crate) struct Args {
     /// Omit speaker notes, and what follows a quiz question or a task on its page
     #[arg(long)]
     no_answers: bool,
-    /// File to create, or `-` for standard output (never overwrites)
-    #[arg(short, long, value_name = "FILE", default_value = "-")]
+    /// File to write, or `-` for standard output. An existing .html file is
+    /// replaced, but no other file is
+    #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
 }
 
@@ -68,7 +69,7 @@ fn write_lesson_handout(args: &Args) -> Result<(), CliError> {
         return Err(CliError::Usage(message.to_owned()));
     }
     let audience = if args.no_answers { Audience::Student } else { Audience::Lecturer };
-    file_io::write_new_file(&args.output, &lesson_handout(&args.name, audience)?)
+    file_io::write_or_replace_markup(&args.output, &lesson_handout(&args.name, audience)?)
 }
 
 fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
