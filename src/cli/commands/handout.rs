@@ -132,6 +132,9 @@ h2 { margin-top: 2em; break-after: avoid } h2 small { font-weight: normal }
 pre { font: 9pt/1.16 'DejaVu Sans Mono', Menlo, Consolas, monospace; break-inside: avoid; overflow-x: auto }
 blockquote { margin: 0; padding-left: 1em; border-left: 3px solid #888 }
 li, li p { margin: .2em 0 }
+.right, .wrong { padding: .1em .5em; border: 2px solid transparent }
+.right { border-color: currentColor }
+.right > p, .wrong > p { margin-left: 1.5em }
 pre code { font: inherit; white-space: pre-wrap }
 section { break-inside: avoid }
 @media print { body { margin: 0 auto; font-size: 10pt } h2 { margin-top: 1.2em } pre { font-size: 8pt } }";
@@ -264,12 +267,13 @@ fn choice_list_html(frame: &LessonFrame) -> String {
     let mut items = String::new();
     for choice in choices {
         let text = inline_markdown_to_html(&choice.text);
-        items += &if matches!(frame.kind, FrameKind::Answer(_)) {
-            let check_mark = if choice.is_correct { " ✓" } else { "" };
-            let feedback = markdown_to_html(&choice.feedback);
-            format!("<li><b>{text}</b>{check_mark} {feedback}</li>\n")
-        } else {
+        let feedback = markdown_to_html(&choice.feedback);
+        items += &if frame.is_awaiting_answer() {
             format!("<li>{text}</li>\n")
+        } else if choice.is_correct {
+            format!("<li class=\"right\"><b>✓ Right answer: {text}</b> {feedback}</li>\n")
+        } else {
+            format!("<li class=\"wrong\">{text} {feedback}</li>\n")
         };
     }
     format!("<ol>\n{items}</ol>\n")
