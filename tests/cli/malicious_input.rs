@@ -54,10 +54,26 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         ("megabytes of text", lesson_saying(&megabytes), "at most 4096 KiB"),
         (
             "a long title",
-            lesson(&format!("Page(title: \"{}\", say: \"S.\")", "t".repeat(90_000))),
+            lesson(&format!("Page(title: \"{}\", say: \"S.\")", "t".repeat(4_000))),
             "doesn't fit",
         ),
-        ("a long word", lesson_saying(&"w".repeat(90_000)), "doesn't fit"),
+        (
+            "an overlong title",
+            lesson(&format!("Page(title: \"{}\")", "t".repeat(4_001))),
+            "the limit is 4000",
+        ),
+        ("a long word", lesson_saying(&"w".repeat(4_000)), "doesn't fit"),
+        (
+            "deeply nested lists",
+            lesson_saying(&("- ".repeat(20_000) + &"w".repeat(20_000))),
+            "has 60000 characters, but the limit is 4000",
+        ),
+        ("many numbers", lesson_saying(&"1,".repeat(10_000)), "the limit is 4000"),
+        (
+            "a long block of code",
+            lesson_saying(&format!("```\n{}```", "X\n".repeat(65_532))),
+            "the limit is 4000",
+        ),
         ("a thousand pages", lesson(&page.repeat(1_000)), "1000 pages: expected 1 to 200"),
         (
             "many actions",

@@ -10,6 +10,9 @@ use std::rc::Rc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use miniz_oxide::deflate::compress_to_vec;
 use paxoscope::lesson::{LessonProgress, built_in_lessons};
 use paxoscope::tui::app::{BINDINGS, KeyScope};
 use paxoscope_web::{Event, HistoryEntry, HistoryUpdate, Layout, Response, Startup, Tab};
@@ -509,6 +512,17 @@ fn link_and_address_of_a_custom_lesson_work_in_another_browser() {
     for mut tab in [student.reload(), browser.open(&link)] {
         assert_eq!(tab.response.screen.result.take().as_ref(), Some(&result));
     }
+}
+
+#[test]
+fn link_to_a_lesson_with_an_overlong_text_is_refused() {
+    let source = LESSON.replace("That was the last page.", &"1,".repeat(10_000));
+    let encoded = URL_SAFE_NO_PAD.encode(compress_to_vec(source.as_bytes(), 6));
+    let browser = Browser::default();
+    let tab = browser.open(&format!("#1,{encoded}"));
+    assert!(tab.inner.app().session().is_none());
+    assert!(tab.text().contains("the limit is 4000"), "{}", tab.text());
+    assert!(browser.storage.borrow().is_empty());
 }
 
 #[test]

@@ -15,6 +15,10 @@ use crate::engine::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::engine::sim::{ActionKind, PlotQuantity, Predicate};
 use crate::engine::syntax::{TimedLine, is_unprintable, quote_user_input, unknown_name_message};
 
+/// The maximum length of a text, in characters. This is about twice what an 80x24 screen holds. The
+/// memory that deeply nested lists need on screen grows with the square of this limit.
+const MAX_TEXT_CHARS: usize = 4_000;
+
 /// One page of a lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -410,7 +414,7 @@ impl fmt::Display for LessonText {
 impl<'de> Deserialize<'de> for LessonText {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let line = String::deserialize(deserializer)?.split_ascii_whitespace().join(" ");
-        ensure_printable(line).map(Self)
+        ensure_short_and_printable(line).map(Self)
     }
 }
 
@@ -443,11 +447,18 @@ impl fmt::Display for MarkdownText {
 impl<'de> Deserialize<'de> for MarkdownText {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = markdown::without_file_indentation(&String::deserialize(deserializer)?);
-        ensure_printable(text).map(Self)
+        ensure_short_and_printable(text).map(Self)
     }
 }
 
-fn ensure_printable<E: serde::de::Error>(text: String) -> Result<String, E> {
+fn ensure_short_and_printable<E: serde::de::Error>(text: String) -> Result<String, E> {
+    let length = text.chars().count();
+    if length > MAX_TEXT_CHARS {
+        return Err(E::custom(format!(
+            "this text has {length} characters, but the limit is {MAX_TEXT_CHARS}; shorten it or \
+             split the page"
+        )));
+    }
     if text.contains(|char| is_unprintable(char) && char != '\n') {
         let text = quote_user_input(&text);
         return Err(E::custom(format!("{text} contains a control character; remove it")));
