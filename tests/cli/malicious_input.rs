@@ -32,7 +32,11 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         ))
     };
     vec![
-        ("deep lists", format!("{LESSON_START}pages: {}", deep("[", "]")), "Expected opening `(`"),
+        (
+            "deep lists",
+            format!("{LESSON_START}pages: {}", deep("[", "]")),
+            "expected a value such as",
+        ),
         ("deep unclosed", format!("{LESSON_START}pages: {}", "[(".repeat(100_000)), ""),
         (
             "deep goal",

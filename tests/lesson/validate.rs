@@ -252,3 +252,66 @@ fn task_that_needs_a_message_without_a_number_key_is_rejected() {
     let error = error_text(text);
     assert!(error.contains("needs a message that has no digit"), "{error}");
 }
+
+/// Asserts that the first error in a page with `fields` is at the `^` in them, and has `advice`.
+#[track_caller]
+pub(super) fn assert_advice_at_caret(fields: &str, advice: &str) {
+    let source = lesson_source(&format!("pages: [\nPage(title: \"T\", {fields}),\n]"));
+    for source in [source.replace('\n', "\r\n"), source] {
+        let message = assert_error_at(&source.replace('^', ""), source.find('^').unwrap());
+        assert!(message.contains(advice), "{fields}: {message}");
+    }
+}
+
+const QUOTATION_MARK_EXAMPLE: &str = r##"r#"the "chosen" command"#"##;
+const BACKSLASH_EXAMPLE: &str = r##"r#"`\lfloor n/2 \rfloor`"#"##;
+
+#[test]
+fn mistake_in_a_string_is_reported_at_its_position_with_a_form_that_works() {
+    for (fields, advice) in [
+        (r#"say: "Is it ^"chosen" yet?""#, QUOTATION_MARK_EXAMPLE),
+        ("say: \"é\n    and ^\"note: this\"\"", QUOTATION_MARK_EXAMPLE),
+        (r#"say: "A 5^" disk""#, QUOTATION_MARK_EXAMPLE),
+        (r#"start: SameAs("The ^"first" page")"#, QUOTATION_MARK_EXAMPLE),
+        ("say: \"One.,\n notes: ^\"Two.\"", "add the closing quotation mark"),
+        (r##"say: "One.^"#"##, "must start with r#\""),
+        (r#"say: r#^"One.""#, "never closed"),
+        (r#"say: "\"f\" is ^\lfloor n/2 \rfloor""#, BACKSLASH_EXAMPLE),
+        (r#"say: "^\underline{b}""#, BACKSLASH_EXAMPLE),
+        (r#"say: "One." ^notes: "Two.""#, "expected a comma"),
+        (r#"say: "One."^;"#, "expected a comma"),
+        (r#"setup: ["elect L0"^)"#, "doesn't match"),
+    ] {
+        assert_advice_at_caret(fields, advice);
+    }
+    for example in [QUOTATION_MARK_EXAMPLE, BACKSLASH_EXAMPLE] {
+        let source = lesson_source(&format!("pages: [Page(title: \"T\", say: {example})]"));
+        let (lesson, _) = parse_and_validate(FILE, &source).unwrap();
+        assert_eq!(format!("r#\"{}\"#", lesson.pages[0].say), example);
+    }
+}
+
+#[test]
+fn value_of_the_wrong_kind_is_reported_with_an_example_that_works() {
+    // Each `@` is replaced by a wrong value, and then by the example in the error.
+    for fields in [
+        "pages: [@]",
+        r#"pages: [(title: "T", kind: Question(ask: "?", right: @, wrong: [@]))]"#,
+        r#"pages: [(title: "T", kind: Task(goal: Up(_), solution: [], dead_ends: [@]))]"#,
+        r#"pages: [(title: "T", kind: Demo(stages: [@]))]"#,
+        r#"pages: [(title: "T", timed: @)]"#,
+        r#"pages: [(title: "T", timed: (parts: [@]))]"#,
+        r#"pages: [(title: "T", faq: @)]"#,
+        r#"pages: [(title: "T", proof: @)]"#,
+        r#"cluster: @, pages: [(title: "T")]"#,
+    ] {
+        for wrong_value in ["\"No\"", "No"] {
+            let error = error_text(&lesson_source(&fields.replace('@', wrong_value)));
+            let (_, rest) = error.split_once("such as `").unwrap_or_else(|| panic!("{error}"));
+            let (example, _) = rest.split_once('`').unwrap();
+            Lesson::parse(FILE, &lesson_source(&fields.replace('@', example))).unwrap();
+        }
+    }
+    assert_advice_at_caret(r#"kind: Question(right: (text: "No"^))"#, r#"`(text: "No", why: "#);
+    assert_advice_at_caret(r#"kind: Demo(actions: []), ^Page(title: "U")"#, "still open");
+}

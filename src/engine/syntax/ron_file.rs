@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ron::error::{Error, Span, SpannedError};
+use ron::error::{Error, SpannedError};
 use ron::extensions::Extensions;
 use serde::de::{
     DeserializeOwned, DeserializeSeed, Error as _, IgnoredAny, MapAccess, SeqAccess, Visitor,
@@ -13,6 +13,18 @@ use super::error::{
     FileError, TextPosition, did_you_mean, escape_unprintable, is_unprintable, quote_user_input,
     unknown_name_message,
 };
+
+/// The error for a backslash that the author of a file meant literally, as in a formula.
+const BACKSLASH_ADVICE: &str = "a backslash starts an escape sequence here; to keep \
+    backslashes as they are, put the text between r#\" and \"#, as in r#\"`\\lfloor n/2 \\rfloor`\"#";
+/// The error for a string without its closing delimiter.
+const UNCLOSED_STRING_ADVICE: &str =
+    "this text is never closed; end it with \" or, if it starts with r#\", with \"#";
+const UNOPENED_RAW_STRING_ADVICE: &str = "a text that ends with \"# must start with r#\"";
+const QUOTATION_MARK_ADVICE: &str = "this quotation mark ends a text; if it is part of the text, \
+    put the text between r#\" and \"#, as in r#\"the \"chosen\" command\"#; if it starts a new \
+    text, add the closing quotation mark that the previous text lacks";
+const CLOSING_BRACKETS: [char; 3] = [')', ']', '}'];
 
 /// Returns the RON dialect of all Paxoscope files, in which `Some(x)` may be written as `x`, and
 /// `Task((goal: …))` is written as `Task(goal: …)`.
@@ -28,15 +40,23 @@ pub(super) fn ron_options() -> ron::Options {
 /// Returns a [`FileError`] with a line and column if `text` contains an unprintable character, is
 /// not valid RON, or does not match `T`. For a misspelled name it suggests the closest valid one.
 pub fn parse_ron<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileError> {
-    parse_ron_with_hints(file, text, &[])
+    parse_ron_with_hints(file, text, StructHints::default())
 }
 
-/// Like [`parse_ron`]. Each of `hints` is the name of a struct, and advice for an author who gives
-/// it a field that resembles none of its own.
+/// Advice about the structs of one kind of file. Each entry starts with the name of a struct.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct StructHints<'a> {
+    /// Advice for an author who gives the struct a field that resembles none of its own.
+    pub(crate) unknown_field: &'a [(&'a str, &'a str)],
+    /// A valid value, for an author who leaves out a field or writes another kind of value.
+    pub(crate) examples: &'a [(&'a str, &'a str)],
+}
+
+/// Like [`parse_ron`], but adds `hints` to the errors that they apply to.
 pub(crate) fn parse_ron_with_hints<T: DeserializeOwned>(
     file: &str,
     text: &str,
-    hints: &[(&str, &str)],
+    hints: StructHints<'_>,
 ) -> Result<T, FileError> {
     let text = strip_bom(text);
     let is_forbidden = |char| is_unprintable(char) && !matches!(char, '\n' | '\r' | '\t');
@@ -45,43 +65,126 @@ pub(crate) fn parse_ron_with_hints<T: DeserializeOwned>(
         let message = format!("invisible character {}; remove it", char.escape_unicode());
         return Err(FileError::new(file, Some(position), message));
     }
-    ron_options().from_str(text).map_err(|error| to_file_error(file, text, error, hints))
+    ron_options().from_str(text).map_err(|error| {
+        let (position, message) = describe_mistake_in_string(text, &error)
+            .unwrap_or_else(|| describe_error(text, error, hints));
+        FileError::new(file, Some(position), escape_unprintable(&message))
+    })
 }
 
 /// Rewords an `error` in `text` for an author who doesn't know RON.
-fn to_file_error(file: &str, text: &str, error: SpannedError, hints: &[(&str, &str)]) -> FileError {
+fn describe_error(
+    text: &str,
+    error: SpannedError,
+    hints: StructHints<'_>,
+) -> (TextPosition, String) {
     // The span covers the last token that was read. If that token is an unknown name or an invalid
     // value, the error is at `start`. A syntax error comes just after the token, at `end`.
-    let Span { start, end } = error.span;
-    let expected = |what| {
-        let found = describe_text_at(text, end.into());
+    let (start, end) = (error.span.start.into(), error.span.end.into());
+    let expected = |what: &str| {
+        let found = describe_text_at(text, end);
         (end, format!("expected {what}, but found {found}"))
     };
-    let (position, message) = match error.code {
+    let example_of = |name: &str| hint_for(hints.examples, name);
+    match error.code {
         Error::NoSuchStructField { found, expected, outer } => {
-            let message = unknown_name_message("field", &found, expected.iter().copied());
-            let is_typo = did_you_mean(&found, expected.iter().copied()).is_some();
-            match hints.iter().find(|(name, _)| outer.as_deref() == Some(name)) {
-                Some((_, hint)) if !is_typo => (start, format!("{message}; {hint}")),
-                _ => (start, message),
-            }
+            (start, describe_unknown_field(&found, expected, &outer.unwrap_or_default(), hints))
         }
         Error::NoSuchEnumVariant { found, expected, .. } => {
             (start, unknown_name_message("name", &found, expected.iter().copied()))
         }
-        Error::ExpectedDifferentStructName { found, expected } => {
-            (start, unknown_name_message("name", &found, [expected]))
+        Error::ExpectedDifferentStructName { found, expected } => match example_of(expected) {
+            Some(example) if did_you_mean(&found, [expected]).is_none() => {
+                let found = quote_user_input(&found);
+                (start, format!("expected a value such as `{example}`, but found {found}"))
+            }
+            Some(_) | None => (start, unknown_name_message("name", &found, [expected])),
+        },
+        Error::MissingStructField { field, outer } => {
+            let example = example_of(&outer.unwrap_or_default());
+            let advice = example.map(|example| format!("; a complete example is `{example}`"));
+            (end, format!("the field `{field}` is missing{}", advice.unwrap_or_default()))
         }
-        Error::MissingStructField { field, .. } => (end, format!("the field `{field}` is missing")),
+        Error::DuplicateStructField { field, .. } => {
+            (start, format!("the field `{field}` appears twice; remove one of them"))
+        }
         Error::Message(message) => (start, message),
+        Error::ExpectedNamedStructLike(name) => match example_of(name) {
+            Some(example) => expected(&format!("a value such as `{example}`")),
+            None => expected("fields in parentheses, as in `(name: value)`"),
+        },
+        Error::ExpectedStructLike => expected("parentheses after the name, even if they are empty"),
+        Error::ExpectedStructLikeEnd => expected("`)`"),
+        Error::ExpectedComma if text[end.byte_offset_in(text)..].starts_with(CLOSING_BRACKETS) => {
+            (end, "this bracket doesn't match the last one that is still open".to_owned())
+        }
         Error::ExpectedComma => expected("a comma"),
         Error::ExpectedMapColon => expected("a colon"),
         Error::ExpectedString => expected("text in double quotes"),
         Error::ExpectedIdentifier => expected("an unquoted name"),
         Error::ExpectedArray => expected("a list in square brackets"),
+        Error::ExpectedMap => expected("entries in braces, as in `{deliver: 8}`"),
+        Error::ExpectedBoolean => expected("`true` or `false`"),
+        Error::ExpectedInteger => expected("a whole number"),
         other => (end, other.to_string()),
+    }
+}
+
+fn hint_for<'a>(hints: &[(&str, &'a str)], struct_name: &str) -> Option<&'a str> {
+    hints.iter().find(|(name, _)| *name == struct_name).map(|(_, hint)| *hint)
+}
+
+/// Returns the message for the field `found`, which is not among the `fields` of a struct.
+fn describe_unknown_field(
+    found: &str,
+    fields: &[&str],
+    struct_name: &str,
+    hints: StructHints<'_>,
+) -> String {
+    if found == struct_name {
+        return format!("the previous `{found}` is still open; add the `)` that it lacks");
+    }
+    let message = unknown_name_message("field", found, fields.iter().copied());
+    let is_typo = did_you_mean(found, fields.iter().copied()).is_some();
+    match hint_for(hints.unknown_field, struct_name) {
+        Some(hint) if !is_typo => format!("{message}; {hint}"),
+        Some(_) | None => message,
+    }
+}
+
+/// Returns the position and the message for `error` if a quotation mark or a backslash caused it.
+fn describe_mistake_in_string(text: &str, error: &SpannedError) -> Option<(TextPosition, String)> {
+    let read = &text[..TextPosition::from(error.span.end).byte_offset_in(text)];
+    let (offset, message) = match error.code {
+        Error::InvalidEscape(_) => (read.rfind('\\')?, BACKSLASH_ADVICE),
+        Error::ExpectedStringEnd => (read.rfind('"')?, UNCLOSED_STRING_ADVICE),
+        Error::ExpectedComma | Error::ExpectedStructLikeEnd => {
+            let quote = read.trim_end().strip_suffix('"')?.len();
+            let rest_of_line = text[quote + 1..].lines().next()?;
+            if rest_of_line.starts_with('#') {
+                (quote, UNOPENED_RAW_STRING_ADVICE)
+            } else if continues_string(rest_of_line) {
+                (quote, QUOTATION_MARK_ADVICE)
+            } else {
+                return None;
+            }
+        }
+        _ => return None,
     };
-    FileError::new(file, Some(position.into()), escape_unprintable(&message))
+    Some((TextPosition::from_byte_offset(text, offset), message.to_owned()))
+}
+
+/// Returns `true` if `rest_of_line`, which follows the end of a string, looks like more text. It
+/// returns `false` for the next field or element, which only lacks a comma before it.
+fn continues_string(rest_of_line: &str) -> bool {
+    let Some(word) = rest_of_line.split_whitespace().next() else {
+        return false;
+    };
+    let starts_item = word.ends_with(':')
+        || ["\"", "r#\"", "(", "//"].iter().any(|start| word.starts_with(start));
+    let is_next_item = starts_item && rest_of_line.starts_with(char::is_whitespace);
+    let has_text = rest_of_line.contains(|char: char| char.is_alphanumeric() || char == '"');
+    has_text && !is_next_item && !word.starts_with(CLOSING_BRACKETS)
 }
 
 /// Quotes the rest of the line at `position`, for an error message.

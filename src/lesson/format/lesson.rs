@@ -12,7 +12,7 @@ use crate::engine::narration::{ViewItem, ViewOptions};
 use crate::engine::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions};
 use crate::engine::sim::Setup;
 use crate::engine::syntax::{
-    FieldError, FieldPath, FileError, FormatVersion, PathSegment, check_cluster_setup,
+    FieldError, FieldPath, FileError, FormatVersion, PathSegment, StructHints, check_cluster_setup,
     did_you_mean, parse_ron_with_hints, root_struct_name,
 };
 use crate::engine::wording::truncate;
@@ -25,6 +25,24 @@ const MAX_WRONG_ANSWERS: usize = 8;
 const MAX_PANELS: usize = 2;
 const MAX_ID_LEN: usize = 64;
 const MAX_QUOTED_TITLE_WIDTH: usize = 60;
+
+const HINTS: StructHints<'static> = StructHints {
+    unknown_field: &[(
+        "Page",
+        "what happens on the page goes in `kind`, as in `kind: Demo(actions: [])`",
+    )],
+    examples: &[
+        ("Page", r#"Page(title: "Ballots", say: "…")"#),
+        ("ChoiceSpec", r#"(text: "No", why: "One vote is not a majority.")"#),
+        ("DeadEnd", r#"(when: Active("L0"), say: "L0 has won instead.")"#),
+        ("DemoStage", r#"(say: "L0 starts phase 1.", actions: ["elect L0"])"#),
+        ("TimedSpec", r#"(parts: [(say: "All is well.", timetable: ["at 3s"])])"#),
+        ("TimedPartSpec", r#"(say: "All is well.", timetable: ["at 3s"])"#),
+        ("FaqListing", r#"(topic: "Quorums")"#),
+        ("ProofBallots", r#"(m: "0.1", n: "1.0")"#),
+        ("Cluster", "(acceptors: 5, leaders: 2)"),
+    ],
+};
 
 /// A parsed lesson file.
 ///
@@ -167,8 +185,7 @@ impl Lesson {
             let message = format!("the file is too large: a lesson can be at most {max_kib} KiB");
             return Err(FileError::new(file, None, message));
         }
-        let hint = "what happens on the page goes in `kind`, as in `kind: Demo(actions: [])`";
-        let mut lesson: Self = parse_ron_with_hints(file, text, &[("Page", hint)])?;
+        let mut lesson: Self = parse_ron_with_hints(file, text, HINTS)?;
         file.clone_into(&mut lesson.file);
         lesson.source = text.into();
         lesson.check_structure().map_err(|error| lesson.to_file_error(error))?;

@@ -50,9 +50,9 @@ fn whitespace_comments_and_quotes_are_optional() {
 fn parse_errors_include_the_source_position() {
     let cases = [
         ("Chosen(_, \"a b\")", "Expected a command such as \"A\", or _ for any"),
-        ("Chosen(_, _", "Expected closing `)`"),
+        ("Chosen(_, _", "expected `)`"),
         ("Chosn(_, _)", "unknown name `Chosn`; did you mean `Chosen`?"),
-        ("Active", "Expected opening `(`"),
+        ("Active", "expected parentheses after the name"),
         ("", "Unexpected end"),
     ];
     for (text, message) in cases {
