@@ -147,9 +147,10 @@ fn random_text_yields_no_control_character_and_only_our_own_tags() {
 #[test]
 fn random_text_can_be_checked_and_drawn() {
     for text in seeds(200).map(random_markdown) {
-        let choice = format!("(text: {text:?}, why: {text:?})");
+        let text = format!("r####\"{text}\"####");
+        let choice = format!("(text: {text}, why: {text})");
         let page = format!(
-            "Page(title: {text:?}, say: {text:?}, kind: Question(ask: {text:?}, right: {choice}, wrong: [{choice}]))"
+            "Page(title: {text}, say: {text}, kind: Question(ask: {text}, right: {choice}, wrong: [{choice}]))"
         );
         errors_of_page(&page);
         let screen = Tui::pages(&page).redraw().press("page-down").text();

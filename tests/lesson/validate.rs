@@ -315,3 +315,27 @@ fn value_of_the_wrong_kind_is_reported_with_an_example_that_works() {
     assert_advice_at_caret(r#"kind: Question(right: (text: "No"^))"#, r#"`(text: "No", why: "#);
     assert_advice_at_caret(r#"kind: Demo(actions: []), ^Page(title: "U")"#, "still open");
 }
+
+#[test]
+fn string_that_ron_would_silently_misread_is_refused() {
+    for (fields, advice) in [
+        (r#"say: "n/2 ^\rfloor""#, BACKSLASH_EXAMPLE),
+        (r#"say: "b ^\neq c""#, BACKSLASH_EXAMPLE),
+        (r#"say: "\\2 ^\times f""#, BACKSLASH_EXAMPLE),
+        (r#"kind: Question(right: (text: "a ^\rightarrow b"))"#, BACKSLASH_EXAMPLE),
+        (r#"/* " /* */ " " */ say: "^\tau""#, BACKSLASH_EXAMPLE),
+        ("say: r#^\"One.\",\n notes: r#\"Two.\"#", "never closed"),
+        ("say: r#^\"One.\"),\n Page(title: \"U\", notes: r#\"Two.\"#", "never closed"),
+        (r#"^sya: "b \neq c""#, "did you mean `say`?"),
+    ] {
+        assert_advice_at_caret(fields, advice);
+    }
+    for fields in [
+        r#"say: "b \\neq c.\n\nNext paragraph.""#,
+        r##"say: r#"b \neq c, "or" https://a.b/*"#, notes: r"\tau""##,
+        "// \"\\neq\n say: \"One.\"",
+    ] {
+        let source = lesson_source(&format!("pages: [Page(title: \"T\", {fields})]"));
+        parse_and_validate(FILE, &source).unwrap();
+    }
+}

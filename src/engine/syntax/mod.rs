@@ -42,5 +42,8 @@ pub(crate) use error::{
     unknown_name_message,
 };
 pub(crate) use reach::{example_reach_query, resembles_reach_query};
-pub(crate) use ron_file::{PathSegment, StructHints, parse_ron_with_hints, root_struct_name};
+pub(crate) use ron_file::{
+    BACKSLASH_ADVICE, PathSegment, StructHints, UNCLOSED_STRING_ADVICE, parse_ron_with_hints,
+    root_struct_name,
+};
 pub(crate) use scenario::{check_cluster_setup, format_cluster_and_options};

@@ -15,10 +15,10 @@ use super::error::{
 };
 
 /// The error for a backslash that the author of a file meant literally, as in a formula.
-const BACKSLASH_ADVICE: &str = "a backslash starts an escape sequence here; to keep \
+pub(crate) const BACKSLASH_ADVICE: &str = "a backslash starts an escape sequence here; to keep \
     backslashes as they are, put the text between r#\" and \"#, as in r#\"`\\lfloor n/2 \\rfloor`\"#";
 /// The error for a string without its closing delimiter.
-const UNCLOSED_STRING_ADVICE: &str =
+pub(crate) const UNCLOSED_STRING_ADVICE: &str =
     "this text is never closed; end it with \" or, if it starts with r#\", with \"#";
 const UNOPENED_RAW_STRING_ADVICE: &str = "a text that ends with \"# must start with r#\"";
 const QUOTATION_MARK_ADVICE: &str = "this quotation mark ends a text; if it is part of the text, \

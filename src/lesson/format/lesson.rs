@@ -8,6 +8,7 @@ use std::sync::Arc;
 use serde::Deserialize;
 
 use super::page::{LessonText, MarkdownText, Page, PageStart, QuestionSpec, deserialize_title};
+use super::strings::first_string_mistake;
 use crate::engine::narration::{ViewItem, ViewOptions};
 use crate::engine::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions};
 use crate::engine::sim::Setup;
@@ -185,7 +186,13 @@ impl Lesson {
             let message = format!("the file is too large: a lesson can be at most {max_kib} KiB");
             return Err(FileError::new(file, None, message));
         }
-        let mut lesson: Self = parse_ron_with_hints(file, text, HINTS)?;
+        let parsed: Result<Self, _> = parse_ron_with_hints(file, text, HINTS);
+        // Of two errors, report the earlier one, because it may have caused the other.
+        let mut lesson = match (parsed, first_string_mistake(file, text)) {
+            (Err(error), Some(mistake)) if error.position < mistake.position => return Err(error),
+            (_, Some(mistake)) => return Err(mistake),
+            (parsed, None) => parsed?,
+        };
         file.clone_into(&mut lesson.file);
         lesson.source = text.into();
         lesson.check_structure().map_err(|error| lesson.to_file_error(error))?;

@@ -6,6 +6,7 @@
 mod lesson;
 mod markdown;
 mod page;
+mod strings;
 
 pub use lesson::{CoursePart, Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
 pub use markdown::{

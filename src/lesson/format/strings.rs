@@ -1,0 +1,94 @@
+//! The string literals of a lesson file, as they are typed.
+//!
+//! RON has two kinds. In an *ordinary* string, `"…"`, a backslash starts an escape sequence. A *raw*
+//! string, `r#"…"#`, keeps backslashes and quotation marks as they are. Some mistakes with either
+//! kind are valid RON, and can't be recognized once the parser has decoded the string.
+
+use std::iter::from_fn;
+
+use crate::engine::syntax::{BACKSLASH_ADVICE, FileError, TextPosition, UNCLOSED_STRING_ADVICE};
+
+/// A string literal in a RON document.
+struct StringLiteral<'a> {
+    /// The byte offset of `contents` in the document.
+    offset: usize,
+    /// The text between the delimiters, with its escape sequences.
+    contents: &'a str,
+    /// The `#` signs of each delimiter, or `None` for an ordinary string.
+    raw_hashes: Option<&'a str>,
+}
+
+impl StringLiteral<'_> {
+    /// Returns the byte offset in the document, and the message, of the first mistake.
+    fn first_mistake(&self) -> Option<(usize, &'static str)> {
+        if let Some(hashes) = self.raw_hashes {
+            // A raw string that lacks its closing `#` runs on to the end of the next raw string.
+            let has_next_string = self.contents.contains(&format!("r{hashes}\""));
+            return has_next_string.then_some((self.offset - 1, UNCLOSED_STRING_ADVICE));
+        }
+        // RON would read `\neq` as a line break and "eq", and `\times` as a tab and "imes".
+        let starts_word = |escaped: &str| {
+            let rest = escaped.strip_prefix(['n', 'r', 't']).unwrap_or_default();
+            rest.starts_with(|char: char| char.is_ascii_lowercase())
+        };
+        let (index, _) = unescaped_chars(self.contents)
+            .find(|&(index, char)| char == '\\' && starts_word(&self.contents[index + 1..]))?;
+        Some((self.offset + index, BACKSLASH_ADVICE))
+    }
+}
+
+/// Returns the first mistake in a string of `source` that RON itself would accept. `file` is the
+/// name to use in the error.
+pub(super) fn first_string_mistake(file: &str, source: &str) -> Option<FileError> {
+    let source = source.trim_start_matches('\u{feff}');
+    let (offset, message) =
+        string_literals(source, 0).find_map(|literal| literal.first_mistake())?;
+    Some(FileError::new(file, Some(TextPosition::from_byte_offset(source, offset)), message))
+}
+
+/// Returns the string literals of `source` from the byte offset `cursor` on, except for those in
+/// comments. It ends at a string or a comment that is never closed.
+fn string_literals(source: &str, mut cursor: usize) -> impl Iterator<Item = StringLiteral<'_>> {
+    from_fn(move || {
+        let quote = next_quote_outside_comments(source, cursor)?;
+        let before_hashes = source[..quote].trim_end_matches('#');
+        let raw_hashes = before_hashes.ends_with('r').then(|| &source[before_hashes.len()..quote]);
+        let offset = quote + 1;
+        let rest = &source[offset..];
+        let length = match raw_hashes {
+            Some(hashes) => rest.find(&format!("\"{hashes}"))?,
+            None => unescaped_chars(rest).find(|&(_, char)| char == '"')?.0,
+        };
+        cursor = offset + length + 1;
+        Some(StringLiteral { offset, contents: &rest[..length], raw_hashes })
+    })
+}
+
+/// Returns the byte offset of the first quotation mark from `cursor` on that is not in a comment.
+fn next_quote_outside_comments(source: &str, mut cursor: usize) -> Option<usize> {
+    // Block comments can be nested.
+    let mut depth = 0;
+    loop {
+        let rest = source.as_bytes().get(cursor..)?;
+        match rest {
+            [b'"', ..] if depth == 0 => return Some(cursor),
+            [b'/', b'/', ..] if depth == 0 => cursor += source[cursor..].find('\n')?,
+            [b'/', b'*', ..] => (depth, cursor) = (depth + 1, cursor + 2),
+            [b'*', b'/', ..] if depth > 0 => (depth, cursor) = (depth - 1, cursor + 2),
+            _ => cursor += 1,
+        }
+    }
+}
+
+/// Returns the characters of `text` with their byte offsets, except for each one that a backslash
+/// escapes.
+fn unescaped_chars(text: &str) -> impl Iterator<Item = (usize, char)> {
+    let mut chars = text.char_indices();
+    from_fn(move || {
+        let (index, char) = chars.next()?;
+        if char == '\\' {
+            chars.next();
+        }
+        Some((index, char))
+    })
+}
