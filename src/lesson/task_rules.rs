@@ -3,6 +3,10 @@
 //!
 //! Each `path` here is the task's place in the lesson's file, such as `pages[3].kind`, for errors.
 
+use std::fmt::Display;
+
+use itertools::{Itertools, chain};
+
 use super::format::TaskSpec;
 use crate::engine::checker::{BreadthFirstSearch, Budget, Goal, Query};
 use crate::engine::sim::{Action, ActionKind, Machine, Predicate, State, World};
@@ -153,7 +157,7 @@ pub(super) fn replay_solution(
     }
     for (index, line) in task.solution.iter().enumerate() {
         let number = index + 1;
-        let step_error = |error: &dyn std::error::Error| {
+        let step_error = |error: &dyn Display| {
             let message = format!("solution step {number}, `{line}`: {error}");
             path.join_field("solution").join_index(index).error(message)
         };
@@ -164,7 +168,8 @@ pub(super) fn replay_solution(
                      shorten the solution or strengthen the goal"
                 )));
             }
-            task.check_allowed(&action, &kinds_so_far).map_err(|error| step_error(&error))?;
+            task.check_allowed(&action, &kinds_so_far)
+                .map_err(|error| step_error(&explain_to_author(&error, task, action.kind())))?;
             check_restarts_only_crashed(&action, run.world())
                 .map_err(|error| step_error(&error))?;
             kinds_so_far.push(action.kind());
@@ -176,6 +181,23 @@ pub(super) fn replay_solution(
         return Err(goal_error("is not met when the solution ends"));
     }
     Ok(run)
+}
+
+/// Returns why the solution of `task` can't take an action of `kind`. If a field of the task would
+/// permit the action, the message says how to change that field.
+fn explain_to_author(refusal: &ActionNotAllowed, task: &TaskSpec, kind: ActionKind) -> String {
+    match refusal {
+        ActionNotAllowed::KindNotAmong(_) => {
+            let kinds = chain(&task.allow, [&kind]).join(", ");
+            format!("{refusal}; to allow this step, give the task `allow: [{kinds}]`")
+        }
+        ActionNotAllowed::LimitReached { limit, .. } => {
+            format!("{refusal}; raise the limit, as in `limits: {{{kind}: {}}}`", limit + 1)
+        }
+        ActionNotAllowed::TooManySteps
+        | ActionNotAllowed::ExplicitBallot
+        | ActionNotAllowed::RestartWithoutCrash(_) => refusal.to_string(),
+    }
 }
 
 /// Checks that the predicates of `task` name only processes and commands of `world`.

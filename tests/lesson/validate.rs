@@ -339,3 +339,18 @@ fn string_that_ron_would_silently_misread_is_refused() {
         parse_and_validate(FILE, &source).unwrap();
     }
 }
+
+#[test]
+fn solution_that_breaks_the_rules_of_its_task_is_reported_with_the_field_to_change() {
+    let task = |fields: &str| {
+        format!(
+            r#"setup: ["elect L0", "partition A0"],
+            kind: Task(goal: BallotNum("A0", "0.0"), {fields} solution: [^"heal", "deliver L0>A0"])"#
+        )
+    };
+    assert_advice_at_caret(&task(""), "`allow: [deliver, heal]`");
+    assert_advice_at_caret(&task("allow: [heal], limits: {heal: 0},"), "`limits: {heal: 1}`");
+    let corrected = task("allow: [deliver, heal], limits: {heal: 1},").replace('^', "");
+    parse_and_validate(FILE, &lesson_source(&format!("pages: [(title: \"T\", {corrected})]")))
+        .unwrap();
+}
