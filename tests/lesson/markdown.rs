@@ -10,6 +10,7 @@ use paxoscope::lesson::parse_and_validate;
 use ratatui::style::Modifier;
 
 use super::lesson_source;
+use super::validate::assert_advice_at_caret;
 use crate::common::screen::Tui;
 use crate::seeds;
 
@@ -96,6 +97,27 @@ fn what_a_page_cannot_show_loads_as_typed_and_is_refused_by_the_check() {
     assert!(errors_of_page(r#"Page(title: "T", say: "Then:\n2. Two")"#).contains("blank line"));
     assert!(errors_of_page(r#"Page(title: "T", say: "[1]: https://a.b")"#).contains("never used"));
     assert_eq!(errors_of_page(r#"Page(title: "T", say: "See [1].\n\n[1]: https://a.b")"#), "");
+}
+
+#[test]
+fn error_points_at_the_problem_within_a_long_text() {
+    for (fields, advice) in [
+        ("say: r#\"Lab #1 is \"easy\".\n\n    Really.\n\n    ^# Lab\"#", "heading"),
+        ("say: \"`2*f+1` or `2*f+1` \\\n    is \\\"é\\\"\\u{a0}2^*f+1 of 3*f+1\"", "formula"),
+        ("notes: Some(\"One.\n\n    ^[1]: https://a.b\")", "never used"),
+        ("say: \"Steps 2. and 3.:\n    ^2. Two\"", "blank line"),
+        (
+            r#"kind: Question(ask: "?", right: (text: "`a` ^`b", why: ""), wrong: [(text: "", why: "")])"#,
+            "backtick",
+        ),
+        (
+            r#"kind: Task(goal: Not(Up("A0")), allow: [crash], solution: ["crash A0"],
+                dead_ends: [(when: Up("A0"), say: "It is ^**up")])"#,
+            "never closed",
+        ),
+    ] {
+        assert_advice_at_caret(fields, advice);
+    }
 }
 
 #[test]

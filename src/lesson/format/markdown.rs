@@ -140,8 +140,8 @@ pub fn join_markdown(first: &str, second: &str) -> String {
     format!("{first}{separator}{second}").trim().to_owned()
 }
 
-/// Returns the first problem in `text`, and the text from there to the end of its line.
-pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, &str)> {
+/// Returns the first problem in `text`, and the byte offset of its first visible character.
+pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, usize)> {
     let mut is_in_code = false;
     for (event, range) in events_with_ranges(text) {
         let (before, rest) = text.split_at(range.start);
@@ -160,7 +160,7 @@ pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, &st
             _ => why_unsupported(&event, before),
         };
         if let Some(problem) = problem {
-            return Some((problem, rest.trim_start().lines().next().unwrap_or_default()));
+            return Some((problem, text.len() - rest.trim_start().len()));
         }
     }
     Some((MarkdownProblem::UnusedLink, unused_link_definition(text)?))
@@ -172,8 +172,9 @@ fn starts_with_list_marker(text: &str) -> bool {
     ["-", "*"].contains(&word) || number.is_some_and(|number| number.parse::<u32>().is_ok())
 }
 
-/// Returns the first line such as `[1]: https://example.org` that no link refers to.
-fn unused_link_definition(text: &str) -> Option<&str> {
+/// Returns the byte offset of the first line such as `[1]: https://example.org` that no link refers
+/// to.
+fn unused_link_definition(text: &str) -> Option<usize> {
     let mut parser = Parser::new(text);
     let address_of = |event| match event {
         Event::Start(Tag::Link { dest_url, .. }) => Some(dest_url),
@@ -182,7 +183,7 @@ fn unused_link_definition(text: &str) -> Option<&str> {
     let addresses = parser.by_ref().filter_map(address_of).collect_vec();
     let definitions = parser.reference_definitions().iter().map(|(_, definition)| definition);
     let unused = definitions.filter(|definition| !addresses.contains(&definition.dest));
-    text.get(unused.min_by_key(|definition| definition.span.start)?.span.clone())
+    unused.map(|definition| definition.span.start).min()
 }
 
 /// Returns the Markdown that has `line` as its only paragraph.

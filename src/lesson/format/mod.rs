@@ -19,3 +19,4 @@ pub use page::{
     Page, PageKind, PagePanel, PageStart, QuestionSpec, SlotStripSpec, TaskSpec, TimedPartSpec,
     TimedSpec,
 };
+pub(crate) use strings::PlaceInText;

@@ -46,6 +46,37 @@ pub(super) fn first_string_mistake(file: &str, source: &str) -> Option<FileError
     Some(FileError::new(file, Some(TextPosition::from_byte_offset(source, offset)), message))
 }
 
+/// A place in a text, given as the start of a word. Unlike an offset, it can be found again in the
+/// file, where the text is indented and may have escape sequences.
+pub(crate) struct PlaceInText {
+    word: String,
+    /// How often `word` occurs earlier in the text.
+    earlier_occurrences: usize,
+}
+
+impl PlaceInText {
+    /// Returns the place at byte `offset` of `text`.
+    pub(crate) fn new(text: &str, offset: usize) -> Self {
+        let (before, rest) = text.split_at(offset);
+        let is_typed_as_is = |char: &char| !char.is_whitespace() && !matches!(char, '"' | '\\');
+        let word: String = rest.chars().take_while(is_typed_as_is).collect();
+        Self { earlier_occurrences: before.matches(&word).count(), word }
+    }
+
+    /// Returns the position of this place in `source`, given the position of its string there.
+    /// Returns `None` if the word is typed with an escape sequence.
+    pub(crate) fn position_in(&self, source: &str, string: TextPosition) -> Option<TextPosition> {
+        if self.word.is_empty() {
+            return None;
+        }
+        let source = source.trim_start_matches('\u{feff}');
+        let literal = string_literals(source, string.byte_offset_in(source)).next()?;
+        let (index, _) =
+            literal.contents.match_indices(&self.word).nth(self.earlier_occurrences)?;
+        Some(TextPosition::from_byte_offset(source, literal.offset + index))
+    }
+}
+
 /// Returns the string literals of `source` from the byte offset `cursor` on, except for those in
 /// comments. It ends at a string or a comment that is never closed.
 fn string_literals(source: &str, mut cursor: usize) -> impl Iterator<Item = StringLiteral<'_>> {
