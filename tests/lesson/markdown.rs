@@ -121,6 +121,21 @@ fn error_points_at_the_problem_within_a_long_text() {
 }
 
 #[test]
+fn indentation_never_creates_a_block_of_code_silently() {
+    for (text, advice) in [
+        ("One\nflush left.\n\n    ^**Two** and `three`.", "shown as code"),
+        ("One.\n\n    ^Two.\n\nFlush left.", "shown as code"),
+        ("One.\\nTwo.\n\n    ^Three.", "instead of `\\n`"),
+        ("One.\n\n    Two:\n\n        ^x = 1", "between two lines of ```"),
+        ("One\nflush left:\n    ^```\n    x = 1\n    ```", "part of the line above"),
+    ] {
+        assert_advice_at_caret(&format!("say: \"{text}\""), advice);
+    }
+    let nested = "- One\n      - Two\n\n        More of two.\n    - Three";
+    assert_eq!(errors_of_page(&format!("Page(title: \"T\", say: \"{nested}\")")), "");
+}
+
+#[test]
 fn check_reads_every_text_of_a_page() {
     let pages = r#"
         Page(title: "A", say: "@", notes: "@", kind: Demo(stages: [(say: "@")]),

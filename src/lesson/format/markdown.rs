@@ -60,10 +60,17 @@ pub(crate) enum MarkdownProblem {
     #[error("a `*` within a word starts emphasis; put a formula between backticks")]
     StarInWord,
     #[error(
-        "this is read as part of the line above; if it is a list, put a blank line before it and \
-         indent it like the rest, and otherwise break the line elsewhere"
+        "this is read as part of the line above; if it starts a list or code, put a blank line \
+         before it and indent all lines after the first equally, and otherwise break the line \
+         elsewhere"
     )]
-    RunOnList,
+    RunOnBlock,
+    #[error(
+        "this is shown as code, because it is indented four or more spaces further than another \
+         line of the text; indent all lines after the first equally, and write a real line break \
+         instead of `\\n`; if it is code, put it between two lines of ```"
+    )]
+    IndentedCode,
     #[error("this defines a link that is never used, and is not shown; remove the colon")]
     UnusedLink,
     #[error("a backtick is never closed; write code as in `slot_in`")]
@@ -147,6 +154,9 @@ pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, usi
         let (before, rest) = text.split_at(range.start);
         let is_literal = is_in_code || before.ends_with('\\');
         let problem = match event {
+            Event::Start(Tag::CodeBlock(CodeBlockKind::Indented)) => {
+                Some(MarkdownProblem::IndentedCode)
+            }
             Event::Start(Tag::CodeBlock(_)) | Event::End(TagEnd::CodeBlock) => {
                 is_in_code = !is_in_code;
                 None
@@ -156,7 +166,7 @@ pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, usi
             Event::Text(text) if rest.starts_with("**") || text.contains("**") => {
                 Some(MarkdownProblem::UnclosedBold)
             }
-            Event::SoftBreak if starts_with_list_marker(rest) => Some(MarkdownProblem::RunOnList),
+            Event::SoftBreak if starts_list_or_code(rest) => Some(MarkdownProblem::RunOnBlock),
             _ => why_unsupported(&event, before),
         };
         if let Some(problem) = problem {
@@ -166,10 +176,12 @@ pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, usi
     Some((MarkdownProblem::UnusedLink, unused_link_definition(text)?))
 }
 
-fn starts_with_list_marker(text: &str) -> bool {
+fn starts_list_or_code(text: &str) -> bool {
     let word = text.split_whitespace().next().unwrap_or_default();
     let number = word.strip_suffix(['.', ')']);
-    ["-", "*"].contains(&word) || number.is_some_and(|number| number.parse::<u32>().is_ok())
+    ["-", "*"].contains(&word)
+        || word.starts_with("```")
+        || number.is_some_and(|number| number.parse::<u32>().is_ok())
 }
 
 /// Returns the byte offset of the first line such as `[1]: https://example.org` that no link refers
