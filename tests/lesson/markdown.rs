@@ -84,6 +84,8 @@ fn what_a_page_cannot_show_loads_as_typed_and_is_refused_by_the_check() {
         ("proposals[s](c)", "full address"),
         ("2*f+1 of 3*f+1", "formula"),
         ("(a+b)*(c+d) and (a-b)*(c-d)", "formula"),
+        ("$v^*$ chosen in $b^*$", "formula"),
+        ("{b}_i is below b_{j}", "formula"),
         ("an `open one", "backtick is never closed"),
         ("an **open one", "`**` is never closed"),
         ("**选票。**然后", "`**` is never closed"),
