@@ -108,6 +108,7 @@ pub(crate) fn section_to_blocks(
                 y += 1;
                 continue;
             }
+            [] if section.code_rows.contains(&y) => (Block::Other(code_row(rows[y])), 1),
             [] => (Block::Other(row_to_block(rows[y], section.has_aligned_columns)), 1),
             [(area, target)] => {
                 let button_rows = &rows[y..rows.len().min(area.bottom().into())];
@@ -158,6 +159,14 @@ fn row_to_block(row: &[Cell], has_aligned_columns: bool) -> String {
     let indent = row[..start].iter().take_while(|cell| is_blank(cell)).count();
     let text = cells_to_spans(&with_browser_spaces(&row[start..end]));
     format!(r#"<{tag} style="--indent:{indent}">{text}</{tag}>"#)
+}
+
+/// Returns `row` of a block of code in the monospaced font. Its trailing spaces are dropped, because
+/// they would make the text scroll sideways.
+fn code_row(row: &[Cell]) -> String {
+    let last = row.iter().rposition(|cell| !is_blank(cell)).unwrap_or(0);
+    // A wide character also covers the cell after it.
+    row_to_block(&row[..row.len().min(last + 2)], true)
 }
 
 /// Adapts spaces to how a browser wraps text. Spaces in a pvalue such as `⟨0.1, 1, A⟩` become

@@ -545,11 +545,20 @@ for (const { fragment, ending } of builtInTasks()) {
   })
 }
 
+// Returns where the characters of `text` begin in a phone's text, in pixels from the left.
+function leftEdgeOf(page, text) {
+  return page.locator("#text span", { hasText: text }).evaluate(({ firstChild }, text) => {
+    const range = new Range()
+    range.setStart(firstChild, firstChild.data.indexOf(text))
+    range.collapse(true)
+    return Math.round(range.getBoundingClientRect().x)
+  }, text)
+}
+
 test("phone: code keeps its indentation", async () => {
   const page = await open("", PHONE)
   await dropLesson(page, LESSON.replace("kind: Question", 'say: "```\nouter:\n    inner\n```", kind: Question'))
-  const left = async text => (await page.locator("#text span", { hasText: text }).boundingBox()).x
-  assert(await left("inner") > await left("outer"))
+  assert(await leftEdgeOf(page, "inner") > await leftEdgeOf(page, "outer"))
 })
 
 test("phone: a seventh and an eighth message are in sight too", async () => {
@@ -857,4 +866,13 @@ test("whoever tabs into an iframe sees the way out, until they use the app", asy
   await press(page, "Escape", "Shift+Tab")
   await press(page, ...Array(await frame.locator("#bar button:visible").count()).fill("Tab"))
   await page.locator("a:focus").waitFor()
+})
+
+test("on a phone, the columns of fenced code line up", async () => {
+  const page = await open("", PHONE)
+  const table = "```\niii   upper\nWWW 0 lower\n```\n"
+  await dropLesson(page, LESSON.replace("Both leaders", `${table}Both leaders`))
+  await screenshot(page, "phone-code")
+  assert.equal(await leftEdgeOf(page, "upper"), await leftEdgeOf(page, "lower"))
+  assert(await page.locator("#text").evaluate(text => text.scrollWidth <= text.clientWidth))
 })

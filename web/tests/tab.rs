@@ -444,6 +444,31 @@ fn run_too_long_for_a_link_is_downloaded() {
     assert_eq!(other.step_number(), tab.step_number());
 }
 
+/// Opens the fixture lesson with `old` replaced by `new`.
+fn open_edited_lesson(old: &str, new: &str) -> TestTab {
+    assert!(LESSON.contains(old), "{old}");
+    let mut tab = Browser::default().open("");
+    tab.send(Event::OpenFile { name: "lesson.ron".to_owned(), text: LESSON.replace(old, new) });
+    tab
+}
+
+#[test]
+fn phone_sets_only_fenced_code_in_the_monospaced_font() {
+    let monospaced_rows = |tab: &TestTab| -> Vec<String> {
+        let rows = tab.response.screen.text.iter().filter(|row| row.contains("class=\"columns\""));
+        rows.map(|row| strip_tags(row).trim_matches([' ', '▌']).to_owned()).collect()
+    };
+    let with_code = "Before `this`:\n```\nA0   0.1\nA10  1.0\n```\nAfter.";
+    let in_question = open_edited_lesson("Which one is active?", with_code).on_phone();
+    let mut in_feedback =
+        open_edited_lesson("A higher ballot is not enough.", with_code).on_phone();
+    assert_eq!(monospaced_rows(&in_feedback), [""; 0]);
+    in_feedback.tap("Only L1.");
+    for tab in [in_question, in_feedback] {
+        assert_eq!(monospaced_rows(&tab), ["A0   0.1", "A10  1.0"]);
+    }
+}
+
 #[test]
 fn phone_answers_a_question_with_one_tap() {
     let mut phone = Browser::with_lesson().open("#fixture").on_phone();

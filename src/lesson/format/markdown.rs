@@ -34,6 +34,8 @@ pub struct Paragraph {
     pub marker: String,
     /// The text, split wherever the style changes.
     pub spans: Vec<StyledSpan>,
+    /// Whether this is a block of code, whose columns must stay aligned.
+    pub is_code: bool,
 }
 
 /// Markdown that a page would not show as its author intended. It says what to write instead.
@@ -93,7 +95,7 @@ pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
 /// Returns `text` without its delimiters, and with a line for each paragraph, list item or line of
 /// code. List markers are kept.
 pub fn strip_markdown(text: &str) -> String {
-    let to_lines = |Paragraph { marker, spans }| {
+    let to_lines = |Paragraph { marker, spans, .. }| {
         let text: String = spans.into_iter().map(|span| span.text).collect();
         let line_break = format!("\n{}", " ".repeat(marker.len()));
         marker + &text.replace('\n', &line_break)
@@ -301,6 +303,7 @@ struct ParagraphBuilder {
     markers: Vec<String>,
     bold_depth: usize,
     italic_depth: usize,
+    is_in_code: bool,
 }
 
 impl ParagraphBuilder {
@@ -320,7 +323,10 @@ impl ParagraphBuilder {
                 let marker = self.take_item_marker();
                 self.indent_by(marker);
             }
-            Event::Start(Tag::CodeBlock(_)) => self.indent_by("  ".to_owned()),
+            Event::Start(Tag::CodeBlock(_)) => {
+                self.indent_by("  ".to_owned());
+                self.is_in_code = true;
+            }
             Event::End(TagEnd::Item | TagEnd::CodeBlock) => {
                 // An empty item, such as the text "3.", still shows its marker.
                 if self.markers.last().is_some_and(|marker| !marker.trim().is_empty()) {
@@ -328,6 +334,7 @@ impl ParagraphBuilder {
                 }
                 self.end_paragraph();
                 self.markers.pop();
+                self.is_in_code = false;
             }
             _ => {}
         }
@@ -364,7 +371,8 @@ impl ParagraphBuilder {
         // A block of code ends with a newline.
         last.text.truncate(last.text.trim_end_matches('\n').len());
         let spans = std::mem::take(&mut self.spans);
-        self.paragraphs.push(Paragraph { marker: self.markers.concat(), spans });
+        let marker = self.markers.concat();
+        self.paragraphs.push(Paragraph { marker, spans, is_code: self.is_in_code });
         for marker in &mut self.markers {
             *marker = " ".repeat(marker.len());
         }

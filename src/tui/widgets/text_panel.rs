@@ -12,14 +12,14 @@
 //! A text that is the main point of its page goes above the cluster instead. On a page without a
 //! cluster, the text is centered.
 
-use itertools::chain;
+use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
-use super::markdown::markdown_rows;
+use super::markdown::{are_rows_code, markdown_rows};
 use super::text::{display_width, draw_lines, wrap_line};
 use super::theme::{BOLD, DIM, FAULT, SELECTED, SUCCESS_FILL, VIOLATION};
 use super::{ClickAreas, STANDARD_SCREEN_SIZE};
@@ -297,12 +297,28 @@ fn rows_above_choices(text: &TextPanel, width: u16, banner_width: u16) -> Vec<Li
             span.style = DIM;
         }
     }
-    let explanation_width = width.saturating_sub(display_width(EXPLANATION_BAR));
-    let mut explanation = markdown_rows(&text.explanation, explanation_width, 0);
+    let mut explanation = markdown_rows(&text.explanation, explanation_width(width), 0);
     for row in &mut explanation {
         row.spans.insert(0, EXPLANATION_BAR.into());
     }
     chain!(text_rows, banner, explanation).collect()
+}
+
+fn explanation_width(text_width: u16) -> u16 {
+    text_width.saturating_sub(display_width(EXPLANATION_BAR))
+}
+
+/// Returns the indices of the [`rows_above_choices`] that are part of a block of code.
+pub(super) fn code_rows(text: &TextPanel, width: u16) -> Vec<usize> {
+    let banner = text.grade.map(|_| false);
+    let text_rows = are_rows_code(&text.markdown, width);
+    let explanation = are_rows_code(&text.explanation, explanation_width(width));
+    let rows: Vec<bool> = if text.explanation.is_empty() {
+        chain(banner, text_rows).collect()
+    } else {
+        chain!(text_rows, banner, explanation).collect()
+    };
+    rows.into_iter().positions(|is_code| is_code).collect()
 }
 
 /// Draws `markdown` with `gap` rows between its paragraphs.

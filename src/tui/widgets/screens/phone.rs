@@ -56,6 +56,9 @@ pub struct PhoneSection {
     pub targets: ClickAreas,
     /// Whether its columns must stay aligned. Otherwise each row is a paragraph to be wrapped.
     pub has_aligned_columns: bool,
+    /// The indices of the rows that hold a block of code. Their columns must stay aligned, even if
+    /// the other rows are wrapped.
+    pub code_rows: Vec<usize>,
     /// Whether its clickable rows are short enough to stand in two columns.
     pub has_short_buttons: bool,
     /// The clamped scroll position, if this section is the tabbed panel. Pass it to
@@ -357,12 +360,15 @@ fn lesson_text_section(text: &TextPanel, width: u16) -> PhoneSection {
         .each_ref()
         .map(|part| text_panel::text_and_choices_height(part, WIDTH_BEFORE_WRAPPING));
     let size = Size::new(WIDTH_BEFORE_WRAPPING, heights.into_iter().fold(0, u16::saturating_add));
+    let mut code_rows = Vec::new();
     let section = PhoneSection::render_wrappable(size, |area, buf, clicks| {
         for (part, area) in parts.iter().zip(Layout::vertical(heights).areas::<2>(area)) {
             text_panel::draw_text_and_choices(part, width, area, buf, clicks);
+            let rows_in_part = text_panel::code_rows(part, area.width);
+            code_rows.extend(rows_in_part.iter().map(|row| usize::from(area.y) + row));
         }
     });
-    PhoneSection { has_short_buttons, ..section }
+    PhoneSection { code_rows, has_short_buttons, ..section }
 }
 
 fn panel_section(app: &App, scene: &Scene<'_>, width: u16) -> PhoneSection {
@@ -397,6 +403,7 @@ impl PhoneSection {
             rows,
             targets,
             has_aligned_columns: false,
+            code_rows: Vec::new(),
             has_short_buttons: false,
             panel_scroll: None,
             narrates_task_step: false,
