@@ -41,8 +41,41 @@ pub(crate) fn cell_rows(buffer: &Buffer) -> impl Iterator<Item = &[Cell]> {
 }
 
 /// Returns one span for each chunk of `cells` that has the same style.
-pub(crate) fn cells_to_spans(cells: &[Cell]) -> String {
+fn cells_to_spans(cells: &[Cell]) -> String {
     chunk_cells_by_style(cells).map(span).collect()
+}
+
+/// Like [`cells_to_spans`], but makes a link of each of the addresses in `links` that `cells` show
+/// in full. An address that is broken across rows stays plain text.
+pub(crate) fn cells_to_spans_with_links(cells: &[Cell], links: &[String]) -> String {
+    let mut html = String::new();
+    let mut rest = cells;
+    while let Some((start, address)) = first_link(rest, links) {
+        let (before, from_link) = rest.split_at(start);
+        let (link, after) = from_link.split_at(address.chars().count());
+        let href = html_escape::encode_double_quoted_attribute(address);
+        html += &cells_to_spans(before);
+        // The app takes the Tab key for itself, so a link is not a tab stop.
+        html += &format!(
+            r#"<a href="{href}" target="_blank" rel="noreferrer" tabindex="-1">{}</a>"#,
+            cells_to_spans(link)
+        );
+        rest = after;
+    }
+    html + &cells_to_spans(rest)
+}
+
+/// Returns the first of the addresses in `links` that `cells` show, and the index of its first
+/// cell. If one address is a prefix of another, the longer one is returned.
+fn first_link<'a>(cells: &[Cell], links: &'a [String]) -> Option<(usize, &'a String)> {
+    (0..cells.len()).find_map(|start| {
+        let is_shown = |address: &&String| {
+            let mut symbols = cells[start..].iter().map(|cell| cell.symbol().parse());
+            address.chars().all(|char| symbols.next() == Some(Ok(char)))
+        };
+        let address = links.iter().filter(is_shown).max_by_key(|address| address.len())?;
+        Some((start, address))
+    })
 }
 
 fn span(chunk: &[Cell]) -> String {
@@ -85,11 +118,13 @@ fn classes(cell: &Cell) -> Vec<&'static str> {
 }
 
 /// Converts `section`, a part of the text in the phone layout, to paragraphs, table rows and
-/// buttons. Adds what each button does to `targets`.
+/// buttons. Adds what each button does to `targets`. In a paragraph, the addresses in `links` can
+/// be clicked.
 ///
 /// Blank rows are dropped at both ends, and collapsed into one elsewhere.
 pub(crate) fn section_to_blocks(
     section: &PhoneSection,
+    links: &[String],
     targets: &mut Vec<ClickTarget>,
 ) -> Vec<String> {
     let rows: Vec<&[Cell]> = cell_rows(&section.rows).collect();
@@ -109,7 +144,7 @@ pub(crate) fn section_to_blocks(
                 continue;
             }
             [] if section.code_rows.contains(&y) => (Block::Other(code_row(rows[y])), 1),
-            [] => (Block::Other(row_to_block(rows[y], section.has_aligned_columns)), 1),
+            [] => (Block::Other(row_to_block(rows[y], section.has_aligned_columns, links)), 1),
             [(area, target)] => {
                 let button_rows = &rows[y..rows.len().min(area.bottom().into())];
                 let target_index = register_click_target(target.clone(), targets);
@@ -119,7 +154,7 @@ pub(crate) fn section_to_blocks(
             _ => (Block::Other(button_group(rows[y], &row_targets, targets)), 1),
         };
         if std::mem::take(&mut needs_gap) {
-            blocks.push(Block::Other(row_to_block(&[], section.has_aligned_columns)));
+            blocks.push(Block::Other(row_to_block(&[], section.has_aligned_columns, &[])));
         }
         blocks.push(block);
         y += height;
@@ -147,7 +182,7 @@ fn in_two_columns(blocks: &[Block]) -> String {
 }
 
 /// Returns `row` as a row of a table, a heading, or a paragraph that the browser wraps.
-fn row_to_block(row: &[Cell], has_aligned_columns: bool) -> String {
+fn row_to_block(row: &[Cell], has_aligned_columns: bool, links: &[String]) -> String {
     if has_aligned_columns {
         return format!(r#"<div class="columns">{}</div>"#, cells_to_spans(row));
     }
@@ -157,7 +192,7 @@ fn row_to_block(row: &[Cell], has_aligned_columns: bool) -> String {
     let start = row.iter().position(is_text).unwrap_or(0);
     let end = row.iter().rposition(is_text).map_or(0, |last| last + 1);
     let indent = row[..start].iter().take_while(|cell| is_blank(cell)).count();
-    let text = cells_to_spans(&with_browser_spaces(&row[start..end]));
+    let text = cells_to_spans_with_links(&with_browser_spaces(&row[start..end]), links);
     format!(r#"<{tag} style="--indent:{indent}">{text}</{tag}>"#)
 }
 
@@ -166,7 +201,7 @@ fn row_to_block(row: &[Cell], has_aligned_columns: bool) -> String {
 fn code_row(row: &[Cell]) -> String {
     let last = row.iter().rposition(|cell| !is_blank(cell)).unwrap_or(0);
     // A wide character also covers the cell after it.
-    row_to_block(&row[..row.len().min(last + 2)], true)
+    row_to_block(&row[..row.len().min(last + 2)], true, &[])
 }
 
 /// Adapts spaces to how a browser wraps text. Spaces in a pvalue such as `⟨0.1, 1, A⟩` become
@@ -194,7 +229,8 @@ fn button(rows: &[&[Cell]], has_aligned_columns: bool, target_index: usize) -> S
     let mut cells = rows.iter().copied().flatten();
     let is_selected = cells.any(|cell| cell.modifier.contains(Modifier::REVERSED));
     let class = if is_selected { "selected" } else { "" };
-    let label: String = rows.iter().map(|row| row_to_block(row, has_aligned_columns)).collect();
+    let label: String =
+        rows.iter().map(|row| row_to_block(row, has_aligned_columns, &[])).collect();
     format!(r#"<button class="{class}" data-target="{target_index}">{label}</button>"#)
 }
 
@@ -235,7 +271,8 @@ mod tests {
 
     #[test]
     fn paragraph_keeps_its_indentation_and_does_not_wrap_inside_a_pvalue() {
-        let html = row_to_block(&Buffer::with_lines(["    send ⟨b, s⟩ to all"]).content, false);
+        let html =
+            row_to_block(&Buffer::with_lines(["    send ⟨b, s⟩ to all"]).content, false, &[]);
         assert!(html.contains("--indent:4"), "{html}");
         assert_eq!(html.matches('\u{a0}').count(), 1, "{html}");
         assert!(html.contains(" to all"), "{html}");

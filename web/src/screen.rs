@@ -10,6 +10,7 @@
 //! toolbar    [←] [Faults] [Autoplay] [Step] [•••]     "•••" opens `menu`
 //! ```
 
+use paxoscope::lesson::format::web_link_addresses;
 use paxoscope::tui::app::{App, ClickTarget, Guide, Overlay, Session};
 use paxoscope::tui::widgets::screens::phone;
 use paxoscope::tui::widgets::{self, ClickAreas, DisplayOptions, STANDARD_SCREEN_SIZE};
@@ -93,11 +94,12 @@ pub(crate) fn render(
             (cluster.unwrap_or_default(), text_width)
         }
     };
+    let links = links_in_lesson_text(app);
     let mut targets = Vec::new();
     let mut text = Vec::new();
     let mut scroll_target = None;
     for section in phone::render_text_sections(app, text_width) {
-        text.extend(html::section_to_blocks(&section, &mut targets));
+        text.extend(html::section_to_blocks(&section, &links, &mut targets));
         if section.narrates_task_step && has_just_stepped {
             scroll_target = text.len().checked_sub(1);
         }
@@ -108,7 +110,7 @@ pub(crate) fn render(
         }
     }
     let messages = phone::render_tap_targets(app)
-        .map(|section| html::section_to_blocks(&section, &mut targets))
+        .map(|section| html::section_to_blocks(&section, &[], &mut targets))
         .unwrap_or_default();
     let areas = areas.into_iter().map(|(area, target)| ClickArea {
         x: area.x,
@@ -123,7 +125,9 @@ pub(crate) fn render(
     let screen = Screen {
         title: app.session().map(|session| session.heading().title),
         size: (grid.area.width, grid.area.height),
-        grid: html::cell_rows(&grid).map(html::cells_to_spans).collect(),
+        grid: html::cell_rows(&grid)
+            .map(|row| html::cells_to_spans_with_links(row, &links))
+            .collect(),
         areas: areas.collect(),
         text,
         scroll_target,
@@ -138,6 +142,12 @@ pub(crate) fn render(
         result: app.session().and_then(Session::guide).and_then(Guide::result_report),
     };
     (screen, targets)
+}
+
+/// Returns the web addresses that the lesson's text, hint or explanation on screen links to.
+fn links_in_lesson_text(app: &App) -> Vec<String> {
+    let text = app.text_panel().unwrap_or_default();
+    [text.markdown, text.explanation].iter().flat_map(|text| web_link_addresses(text)).collect()
 }
 
 fn draw_full_screen(app: &mut App, (columns, rows): (u16, u16)) -> (Buffer, ClickAreas) {

@@ -876,3 +876,19 @@ test("on a phone, the columns of fenced code line up", async () => {
   assert.equal(await leftEdgeOf(page, "upper"), await leftEdgeOf(page, "lower"))
   assert(await page.locator("#text").evaluate(text => text.scrollWidth <= text.clientWidth))
 })
+
+test("a link in a lesson opens in a new tab, and the lesson stays on its page", async () => {
+  const address = `${site.url}paper`
+  for (const [device, part] of [[DESKTOP, "#grid"], [PHONE, "#text"]]) {
+    const page = await open("", device)
+    await dropLesson(page, LESSON.replace("That was the last page.", `Read [the paper](${address}).`))
+    await press(page, ">", ">", ">")
+    const link = page.locator(`${part} a`)
+    await link.waitFor()
+    await screenshot(page, `link-in-${part.slice(1)}`)
+    const [newTab] = await Promise.all([page.context().waitForEvent("page"), link.click()])
+    await newTab.waitForURL(address)
+    assert(await link.isVisible())
+    assert(!await page.isVisible("#copy"))
+  }
+})

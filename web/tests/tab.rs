@@ -470,6 +470,25 @@ fn phone_sets_only_fenced_code_in_the_monospaced_font() {
 }
 
 #[test]
+fn only_the_web_addresses_that_a_lesson_links_to_can_be_clicked() {
+    let text = "[a](https://a.org), <https://a.org/0.1?x='&y>, [c](mailto:c@a.org), \
+                [d](javascript:alert), https://plain.org";
+    let mut tab = open_edited_lesson("Which one is active?", text);
+    tab.send(Event::Resize(Layout::Full { sandbox_size: (80, 24), slide_size: (80, 24) }));
+    let grid = tab.response.screen.grid.concat();
+    let phone_text = tab.on_phone().response.screen.text.concat();
+    for html in [grid, phone_text] {
+        let links = html.split("<a href=\"").skip(1).map(|rest| {
+            let (address, rest) = rest.split_once('"').unwrap();
+            let (label, _) = rest.split_once("</a>").unwrap();
+            assert_eq!(strip_tags(label), address);
+            address
+        });
+        assert_eq!(links.collect::<Vec<_>>(), ["https://a.org", "https://a.org/0.1?x='&amp;y"]);
+    }
+}
+
+#[test]
 fn phone_answers_a_question_with_one_tap() {
     let mut phone = Browser::with_lesson().open("#fixture").on_phone();
     phone.tap("Only L1.");

@@ -12,6 +12,7 @@ use pulldown_cmark::{CodeBlockKind, CowStr, Event, LinkType, Options, Parser, Ta
 use crate::engine::syntax::is_unprintable;
 
 const LINK_SCHEMES: [&str; 3] = ["https://", "http://", "mailto:"];
+const WEB_SCHEMES: [&str; 2] = ["https://", "http://"];
 /// A line that begins with a no-break space can't be a list or a quotation, as `>= 0.1` would be.
 const INLINE_PREFIX: &str = "\u{a0}";
 
@@ -115,6 +116,22 @@ pub fn markdown_to_html(text: &str) -> String {
     blocks
 }
 
+/// Returns the address of each link in `text` that leads to a web page.
+pub fn web_link_addresses(text: &str) -> Vec<String> {
+    let addresses = Parser::new(text).filter_map(link_address).map(CowStr::into_string);
+    addresses
+        .filter(|address| WEB_SCHEMES.iter().any(|scheme| address.starts_with(scheme)))
+        .collect()
+}
+
+/// Returns the address of the link that `event` starts, if it starts one.
+fn link_address(event: Event<'_>) -> Option<CowStr<'_>> {
+    match event {
+        Event::Start(Tag::Link { dest_url, .. }) => Some(dest_url),
+        _ => None,
+    }
+}
+
 /// Returns `line`, such as a choice, as HTML without a block around it.
 pub fn inline_markdown_to_html(line: &str) -> String {
     let paragraph = markdown_to_html(&as_inline(line)).replacen(INLINE_PREFIX, "", 1);
@@ -190,11 +207,7 @@ fn starts_list_or_code(text: &str) -> bool {
 /// to.
 fn unused_link_definition(text: &str) -> Option<usize> {
     let mut parser = Parser::new(text);
-    let address_of = |event| match event {
-        Event::Start(Tag::Link { dest_url, .. }) => Some(dest_url),
-        _ => None,
-    };
-    let addresses = parser.by_ref().filter_map(address_of).collect_vec();
+    let addresses = parser.by_ref().filter_map(link_address).collect_vec();
     let definitions = parser.reference_definitions().iter().map(|(_, definition)| definition);
     let unused = definitions.filter(|definition| !addresses.contains(&definition.dest));
     unused.map(|definition| definition.span.start).min()

@@ -11,7 +11,7 @@ mod strings;
 pub use lesson::{CoursePart, Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
 pub use markdown::{
     Paragraph, StyledSpan, escape_markdown, inline_markdown_to_html, join_markdown,
-    markdown_to_html, parse_markdown, strip_inline_markdown, strip_markdown,
+    markdown_to_html, parse_markdown, strip_inline_markdown, strip_markdown, web_link_addresses,
 };
 pub(crate) use markdown::{as_inline, first_markdown_problem};
 pub use page::{
