@@ -5,7 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use itertools::chain;
+use itertools::{Itertools, chain};
+use textwrap::core::Word;
+use textwrap::{WordSeparator, WordSplitter};
 
 use super::format::escape_markdown;
 use crate::engine::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
@@ -14,10 +16,20 @@ use crate::engine::syntax::{format_cluster_and_options, format_steps};
 use crate::engine::timeline::{RunTree, TreeNodeId};
 use crate::engine::wording::truncate;
 
-const HEADER: &str = "\
-// Made from a recorded run. Each page applies its actions at once, and then shows its text.
+const HEADER: &str = r##"// Made from a recorded run. Each page applies its actions at once, and then shows its text.
 // To take them one key press at a time instead, change `Demo` to `Walkthrough`.
-";
+//
+// Texts are Markdown. Between r#" and "#, quotation marks and backslashes need no escaping. A text
+// can span several lines: indent all lines after the first equally, and leave a blank line between
+// paragraphs. Put a formula such as `2*f+1` between backticks.
+"##;
+
+/// The column at which a page's text is wrapped in the file.
+const FILE_WIDTH: usize = 100;
+/// The indentation of a page's fields.
+const FIELD_INDENT: &str = "            ";
+/// The indentation of the lines of a page's text, except for the first.
+const TEXT_INDENT: &str = "                ";
 
 /// The start of every page's `shows`, the list of what it displays. Replicas are added only where
 /// needed, because on an 80x24 screen they cut off the acceptors' `accepted`.
@@ -116,9 +128,8 @@ impl Recording<'_> {
         // The text may be empty, because the app adds its own narration of a page's last step.
         let say = caption.unwrap_or_default();
         let mut page = |name: &str, say: &str, more_fields: Vec<String>| {
-            let say = escape_markdown(say);
             let title = escape_markdown(&unique_title(name, titles));
-            let fields = [format!("title: {title:?}"), format!("say: {say:?}")];
+            let fields = [format!("title: {title:?}"), format_say_field(say)];
             format_page_struct(fields.into_iter().chain(more_fields))
         };
 
@@ -194,8 +205,38 @@ impl Recording<'_> {
 }
 
 fn format_page_struct(fields: impl Iterator<Item = String>) -> String {
-    let lines: String = fields.map(|field| format!("            {field},\n")).collect();
+    let lines: String = fields.map(|field| format!("{FIELD_INDENT}{field},\n")).collect();
     format!("        Page(\n{lines}        ),\n")
+}
+
+/// Returns the `say` field that shows `line` as it is. The text is a raw string, so that an author
+/// can add quotation marks and backslashes to it.
+fn format_say_field(line: &str) -> String {
+    let markdown = escape_markdown(line);
+    let mut hashes = "#".to_owned();
+    while markdown.contains(&format!("\"{hashes}")) || markdown.contains(&format!("r{hashes}\"")) {
+        hashes.push('#');
+    }
+    let options = textwrap::Options::new(FILE_WIDTH - ",".len())
+        .initial_indent(FIELD_INDENT)
+        .subsequent_indent(TEXT_INDENT)
+        .word_separator(WordSeparator::Custom(split_before_words))
+        .word_splitter(WordSplitter::NoHyphenation)
+        .break_words(false);
+    let field = format!("say: r{hashes}\"{markdown}\"{hashes}");
+    textwrap::fill(&field, options).trim_start().to_owned()
+}
+
+/// Splits the `say` field at each single space before a letter. Only there is a line break sure to
+/// mean the same in Markdown: before `-` or `1.`, for example, it would start a list.
+fn split_before_words(field: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
+    let is_break = |&index: &usize| {
+        let (before, after) = field.split_at(index);
+        before != "say: " && !before.ends_with("  ") && after.starts_with(char::is_alphabetic)
+    };
+    let breaks = field.match_indices(' ').map(|(index, _)| index + 1).filter(is_break);
+    let ranges = chain!([0], breaks, [field.len()]).collect_vec().into_iter().tuple_windows();
+    Box::new(ranges.map(|(start, end)| Word::from(&field[start..end])))
 }
 
 /// Returns the first sentence of `caption` that ends with a question mark, if there is one.

@@ -14,8 +14,8 @@ use paxoscope::engine::protocol::Cluster;
 use paxoscope::engine::sim::Setup;
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::timeline::{RunTree, scenario_from_run};
-use paxoscope::lesson::format::Lesson;
-use paxoscope::lesson::lesson_frames;
+use paxoscope::lesson::format::{Lesson, strip_markdown};
+use paxoscope::lesson::{Recording, lesson_frames, parse_and_validate};
 use tempfile::tempdir;
 
 use crate::common::binary::{ProcessOutput, paxoscope, with_stdin};
@@ -73,12 +73,32 @@ fn caption_is_shown_as_it_was_typed() {
 }
 
 #[test]
+fn random_caption_becomes_a_wrapped_raw_string_that_shows_it_unchanged() {
+    let pieces =
+        ["word", "é", "r", " ", " ", " a ", "\"", "#", "\\", "\\neq", "- ", "1. ", "*", "`", ">"];
+    let mut wrapped_count = 0;
+    for seed in crate::seeds(300) {
+        let mut rng = Rng::new(seed);
+        let caption: String = (0..120).map(|_| *rng.pick(&pieces).unwrap()).collect();
+        let mut run = RunTree::new(Setup::default()).unwrap();
+        run.set_caption(run.current_node_id(), &caption);
+        let source = Recording { id: "x", title: "X", run: &run }.to_lesson_source();
+        assert!(source.contains("say: r#"), "{source}");
+        let (lesson, _) = parse_and_validate("x.ron", &source)
+            .unwrap_or_else(|errors| panic!("{errors:?}\n{source}"));
+        assert_eq!(strip_markdown(&lesson.pages[0].say), caption.trim(), "{source}");
+        wrapped_count += usize::from(lesson.pages[0].say.contains('\n'));
+    }
+    assert!(wrapped_count > 200, "{wrapped_count}");
+}
+
+#[test]
 fn caption_that_is_too_long_for_its_page_is_kept_with_a_warning() {
     let typed = "Many words. ".repeat(100);
     let mut tui = Tui::sandbox(Cluster::default());
     tui.enter("C", &typed);
     let output = make_lesson(tempdir().unwrap().path(), &tui.saved());
-    assert_eq!(&*parse(&output).pages[0].say, typed.trim());
+    assert_eq!(strip_markdown(&parse(&output).pages[0].say), typed.trim());
     assert!(output.err.contains("doesn't fit"), "{}", output.err);
 }
 

@@ -153,7 +153,7 @@ fn error_text_after_editing_template(old: &str, new: &str) -> String {
 
 #[test]
 fn errors_state_the_expected_input() {
-    const NOTES: &str = "notes: \"For the lecturer only: what to tell or ask the class.\",";
+    const NOTES: &str = r##"notes: r#"For the lecturer only: what to tell or ask the class."#,"##;
     for (old, new, expected) in [
         (
             "A0.ballot_num: 0\"",
