@@ -13,7 +13,7 @@ fn table_row(lesson: &Lesson) -> String {
         lesson.id,
         lesson.title,
         lesson.minutes,
-        lesson.about,
+        lesson.about.lines().join(" "),
         terms.join(", ")
     )
 }
