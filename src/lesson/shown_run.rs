@@ -14,7 +14,7 @@ use crate::engine::timeline::{RunTree, UnrecordedRun};
 /// A part plays in real time, or faster if it would otherwise take longer than this.
 const MAX_PLAYING_TIME: Duration = Duration::from_secs(5);
 
-/// A run at the state that is on screen. Only [`Self::with_steps`] can be expensive.
+/// A run at the state that is on screen. Only [`Self::get_or_replay`] can be expensive.
 #[derive(Clone, Copy, Debug)]
 pub enum ShownRun<'a> {
     /// A run that has its steps.
@@ -60,7 +60,7 @@ impl<'a> ShownRun<'a> {
 
     /// Returns the run with all its steps. For a plot, the first call records them, which can take
     /// a second and 200 MB. So turning or drawing a plot's page must not call this.
-    pub fn with_steps(self) -> &'a RunTree {
+    pub fn get_or_replay(self) -> &'a RunTree {
         match self {
             Self::Recorded(run) => run,
             Self::Plotted(plot) => plot.recorded.get_or_init(|| plot.record()),

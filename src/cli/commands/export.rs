@@ -194,7 +194,7 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
             Ok(figures.iter().map(|figure| widgets::buffer_to_string(figure) + "\n").collect())
         }
         (ExportFormat::Log, _) => {
-            let log = export_log(screen_scene(&app).run_view.run.with_steps())?;
+            let log = export_log(screen_scene(&app).run_view.run.get_or_replay())?;
             // The first line describes the cluster, and `check-log` refuses a log with no more.
             if log.lines().count() == 1 { Err(ExportError::NoEvents) } else { Ok(log) }
         }
@@ -210,7 +210,7 @@ fn first_diagram_step(
 ) -> Result<u32, ExportError> {
     let [at_start, at_end] = [positions.start(), positions.end()].map(|&position| {
         app.seek(position);
-        screen_scene(app).run_view.run.with_steps().actions()
+        screen_scene(app).run_view.run.get_or_replay().actions()
     });
     if !at_end.starts_with(&at_start) {
         return Err(ExportError::DifferentRuns);
@@ -237,7 +237,7 @@ fn requested_positions(
             (
                 0,
                 run.step_number() as usize,
-                run.with_steps().length_including_steps_ahead() as usize,
+                run.get_or_replay().length_including_steps_ahead() as usize,
             )
         }
     };

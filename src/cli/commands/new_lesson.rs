@@ -89,7 +89,7 @@ fn lesson_from_run(
         None | Some("" | DEFAULT_RUN_TITLE) => default_title,
         Some(title) => title,
     };
-    let source = Recording { id, title, run: session.run().with_steps() }.to_lesson_source();
+    let source = Recording { id, title, run: session.run().get_or_replay() }.to_lesson_source();
     let (lesson, _) = parse_and_validate("the lesson", &source).map_err(|errors| {
         let name = file_io::display_path(Path::new(file));
         CliError::Usage(format!("can't make a lesson from {name}: {}", errors[0].message))

@@ -70,7 +70,7 @@ impl Animator {
         let animation = self.animation.as_ref().filter(|animation| self.now < animation.arrival)?;
         let elapsed = self.now.saturating_sub(animation.start);
         let duration = animation.arrival.saturating_sub(animation.start);
-        let delivery = after.run.with_steps().last_action()?;
+        let delivery = after.run.get_or_replay().last_action()?;
         let motion = Motion::ArrivingAtReceiver {
             envelope: delivery.envelope()?,
             progress: elapsed.div_duration_f32(duration),
@@ -138,7 +138,7 @@ impl StepAnimation {
         let end =
             if just_sent_messages(input).is_empty() { arrival } else { arrival + DEPARTURE_TIME };
         (end > now).then(|| Self {
-            run_before_step: delivered.map(|_| without_last_step(input.run.with_steps())),
+            run_before_step: delivered.map(|_| without_last_step(input.run.get_or_replay())),
             start: now,
             arrival,
             end,

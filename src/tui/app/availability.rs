@@ -57,7 +57,7 @@ pub(super) fn check_task_allows(
     };
     let kind = match command {
         AppCommand::Apply(actions) => {
-            return Ok(task.check_allowed(input.run.with_steps(), actions)?);
+            return Ok(task.check_allowed(input.run.get_or_replay(), actions)?);
         }
         AppCommand::Open(Menu::Target(targeted_command)) => {
             let commands = command_for_each_target(targeted_command, input);
@@ -75,7 +75,7 @@ pub(super) fn check_task_allows(
         AppCommand::Open(Menu::Bugs) => ActionKind::Option,
         _ => return Ok(()),
     };
-    Ok(task.check_kind_allowed(input.run.with_steps(), kind)?)
+    Ok(task.check_kind_allowed(input.run.get_or_replay(), kind)?)
 }
 
 fn command_for_each_target(
@@ -88,9 +88,11 @@ fn command_for_each_target(
         Targets::Nodes(targets) => {
             nodes.filter_map(|node| (targets.command_for)(world, node).ok()).collect()
         }
-        Targets::Messages { action, .. } => displayed_messages(input.run.with_steps(), input.view)
-            .filter_map(|message| Some(action(world, message.clone()).ok()?.into()))
-            .collect(),
+        Targets::Messages { action, .. } => {
+            displayed_messages(input.run.get_or_replay(), input.view)
+                .filter_map(|message| Some(action(world, message.clone()).ok()?.into()))
+                .collect()
+        }
         Targets::PartitionSide => nodes.map(|node| AppCommand::Isolate([node].into())).collect(),
     }
 }
@@ -127,7 +129,7 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
                 check_some_leader_has_rival(world)
             }
             Targets::Messages { .. }
-                if displayed_messages(input.run.with_steps(), input.view).next().is_none() =>
+                if displayed_messages(input.run.get_or_replay(), input.view).next().is_none() =>
             {
                 Err(InputError::no_message_on_screen(world))
             }
@@ -139,9 +141,9 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
         {
             Err(InputError::NothingToDeliver)
         }
-        AppCommand::ToggleDuel => Ok(plan_duel_toggle(input.run.with_steps()).map(drop)?),
+        AppCommand::ToggleDuel => Ok(plan_duel_toggle(input.run.get_or_replay()).map(drop)?),
         AppCommand::StartRivalCommands => {
-            Ok(plan_rival_commands(input.run.with_steps()).map(drop)?)
+            Ok(plan_rival_commands(input.run.get_or_replay()).map(drop)?)
         }
         AppCommand::Heal if !world.has_network_fault() => Err(InputError::NoLinkIsCut),
         AppCommand::Open(Menu::Submit) if world.cluster().clients == 0 => Err(InputError::NoClient),
@@ -154,7 +156,9 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
         AppCommand::ReplayWithoutBug if !world.context().quorums_intersect() => {
             Err(InputError::ReplayNeedsSafeQuorums)
         }
-        AppCommand::ReplayWithoutBug => check_deviates_after_correct_start(input.run.with_steps()),
+        AppCommand::ReplayWithoutBug => {
+            check_deviates_after_correct_start(input.run.get_or_replay())
+        }
         _ => Ok(()),
     }
 }
@@ -203,7 +207,7 @@ pub(super) fn unsafe_setting_to_demonstrate(
     if has_open_exercise || session.scene_input().view.hides_enabled_bug(context) {
         return Err(InputError::CounterexampleWouldSpoil);
     }
-    UnsafeSetting::of(session.run().with_steps()).ok_or(InputError::NoBug)
+    UnsafeSetting::of(session.run().get_or_replay()).ok_or(InputError::NoBug)
 }
 
 /// Returns the bug or unsafe quorums whose counterexample can be opened and is not yet on screen.

@@ -34,13 +34,13 @@ pub fn main_content<'a>(input: &SceneInput<'a>) -> MainContent<'a> {
 /// Returns the last step, unless the screen says nothing about it.
 pub(super) fn last_step_if_reported<'a>(input: &SceneInput<'a>) -> Option<&'a Step> {
     let (run, view) = (input.run, input.view);
-    let step = run.with_steps().last_step()?;
+    let step = run.get_or_replay().last_step()?;
     let message = step.action.envelope();
     let is_hidden = Disclosure::of(input).detail == DetailLevel::Simplified
         && message.is_some_and(|envelope| !view.shows_message(envelope));
     let is_reported = match input.screen {
         ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => {
-            !page.is_last_step_page_setup(run.with_steps())
+            !page.is_last_step_page_setup(run.get_or_replay())
         }
         ScreenKind::FreePlay(_) => !is_hidden,
         ScreenKind::Task { frame, .. } => {
@@ -73,7 +73,7 @@ pub fn shown_delivery<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
 
 /// Returns the messages that the last step sent, if the picture marks them as new.
 pub fn just_sent_messages<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
-    let Some(step) = input.run.with_steps().last_step().filter(|_| !input.is_timed_autoplay())
+    let Some(step) = input.run.get_or_replay().last_step().filter(|_| !input.is_timed_autoplay())
     else {
         return Vec::new();
     };
@@ -88,7 +88,7 @@ pub fn messages_by_box<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
         let [anchor, _] = state.anchor_and_other_end(envelope);
         anchor
     };
-    displayed_messages(input.run.with_steps(), input.view).sorted_by_key(anchor).collect()
+    displayed_messages(input.run.get_or_replay(), input.view).sorted_by_key(anchor).collect()
 }
 
 /// Returns `true` if the last step violated an invariant that the screen may mention.

@@ -265,7 +265,7 @@ fn needs_log_grid(input: &SceneInput<'_>) -> bool {
         .iter()
         .any(|replica| !replica.state.proposals.is_empty() || !replica.state.decisions.is_empty());
     let is_in_narration =
-        chain(input.run.with_steps().last_action(), input.next_action).any(involves_replica);
+        chain(input.run.get_or_replay().last_action(), input.next_action).any(involves_replica);
     let replicas_matter = has_entries || is_in_narration || world.partition().is_some();
 
     let box_shows_log = |replica: ProcessId| {

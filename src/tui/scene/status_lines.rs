@@ -199,7 +199,7 @@ pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
 }
 
 fn has_hit_run_size_limit(input: &SceneInput<'_>) -> bool {
-    let run = input.run.with_steps();
+    let run = input.run.get_or_replay();
     run.is_full() && run.steps_ahead() == 0
 }
 
@@ -211,21 +211,21 @@ fn most_important_note(input: &SceneInput<'_>) -> Option<String> {
 }
 
 fn note_on_last_step(input: &SceneInput<'_>) -> Option<String> {
-    let step = input.run.with_steps().last_step()?;
+    let step = input.run.get_or_replay().last_step()?;
     if step.starts_election_on_preemption() {
         return Some(RETRY_AT_ONCE_NOTE.to_owned());
     }
     if step.rejects_p2a_of_unadopted_ballot() {
         return Some(MISSED_P1A_NOTE.to_owned());
     }
-    let steps = input.run.with_steps().past_steps_newest_first().map(|(_, step)| step);
+    let steps = input.run.get_or_replay().past_steps_newest_first().map(|(_, step)| step);
     let view = &input.view.with_colored_command_names();
     let notes = [takeover_note(view, step), loss_note(steps), reproposal_note(view, step)];
     notes.into_iter().flatten().reduce(|text, next| format!("{text} {next}"))
 }
 
 fn caption_and_last_step(run_view: &RunView<'_>, step: Option<&Step>) -> Vec<StatusLine> {
-    let caption = run_view.run.with_steps().caption().map(|text| StatusLine::new(Caption, text));
+    let caption = run_view.run.get_or_replay().caption().map(|text| StatusLine::new(Caption, text));
     chain(caption, step.and_then(|step| last_step_line(run_view, step))).collect()
 }
 

@@ -188,7 +188,7 @@ impl<'a> Story<'a> {
 /// drop, starts with this message selected, unless the page hides its kind.
 pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
     let story = Story::of(input);
-    match (story.highlight(input.run.with_steps()), story.subject) {
+    match (story.highlight(input.run.get_or_replay()), story.subject) {
         (Highlight::Subject, Some(Subject::InFlight(subject))) => Some(subject),
         (Highlight::Broadcast, _) => just_sent_messages(input).first().copied(),
         (Highlight::Subject | Highlight::MilestoneSubject | Highlight::Next, _) => story.next,
@@ -208,7 +208,7 @@ fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
     let is_drawn = |reply: &&Envelope| {
         reply.message.is_rejection() || is_displayed(input.view, input.run.world(), reply)
     };
-    let sent = input.run.with_steps().last_step()?.messages_put_in_flight();
+    let sent = input.run.get_or_replay().last_step()?.messages_put_in_flight();
     let reply = sent.filter(|sent| is_from_acceptor(sent)).find(is_drawn);
     Some(reply.map_or(Subject::Delivered(delivered), Subject::InFlight))
 }
@@ -219,7 +219,7 @@ fn lost_messages<'a>(input: &SceneInput<'a>, max_drops: usize) -> Vec<&'a Envelo
     let Some(step) = last_step_if_reported(input) else {
         return Vec::new();
     };
-    let recent_steps = input.run.with_steps().past_steps_newest_first().take(max_drops);
+    let recent_steps = input.run.get_or_replay().past_steps_newest_first().take(max_drops);
     let dropped = recent_steps.map_while(|(_, step)| match &step.action {
         Action::Drop(envelope) => Some(envelope),
         _ => None,

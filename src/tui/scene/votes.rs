@@ -64,7 +64,7 @@ pub(super) fn chosen_headline(input: &SceneInput<'_>) -> Option<String> {
         ScreenKind::FreePlay(_) => None,
     };
     let slot = task_slot
-        .or_else(|| Some(input.run.with_steps().quorum_completing_votes().next()?.slot))?;
+        .or_else(|| Some(input.run.get_or_replay().quorum_completing_votes().next()?.slot))?;
     let view = input.view.with_colored_command_names();
     let chosen = input.run.history().chosen_commands_in_slot(slot);
     let names: Vec<_> = chosen.map(|(command, _)| view.command_name(command)).collect();
@@ -75,7 +75,7 @@ pub(super) fn chosen_headline(input: &SceneInput<'_>) -> Option<String> {
 /// Returns the candidates for the vote grid: the slot of the last message, that of the next
 /// message, the newest slot, and the newest slot with a vote.
 fn slots_by_relevance(input: &SceneInput<'_>) -> impl Iterator<Item = Slot> {
-    let last_message = input.run.with_steps().last_action().and_then(Action::envelope);
+    let last_message = input.run.get_or_replay().last_action().and_then(Action::envelope);
     let message_slots = chain(last_message, input.next_message()).filter_map(slot_of);
     let history = input.run.history();
     chain!(message_slots, history.last_used_slot(), history.last_voted_slot())
@@ -83,7 +83,7 @@ fn slots_by_relevance(input: &SceneInput<'_>) -> impl Iterator<Item = Slot> {
 
 /// Returns the slot that the cluster is working on.
 fn current_slot(input: &SceneInput<'_>) -> Option<Slot> {
-    let step = input.run.with_steps().last_step()?;
+    let step = input.run.get_or_replay().last_step()?;
     let handled_and_sent = chain(step.action.envelope(), step.sent_messages());
     if let Some(highest) = handled_and_sent.filter_map(slot_of).max() {
         return Some(highest);

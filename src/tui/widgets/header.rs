@@ -164,7 +164,7 @@ fn cut_out_of_bar(mut warnings: Vec<Span<'static>>) -> Line<'static> {
 
 fn format_step_position(run_view: &RunView<'_>) -> String {
     let (step, last) =
-        (run_view.run.step_number(), run_view.run.with_steps().length_including_steps_ahead());
+        (run_view.run.step_number(), run_view.run.get_or_replay().length_including_steps_ahead());
     let time = run_view.now.map(|now| format!("{:.2} s  ", now.as_secs_f64())).unwrap_or_default();
     if step == last { format!("{time}step {step}") } else { format!("{time}step {step} of {last}") }
 }

@@ -598,6 +598,6 @@ proptest! {
         let Some(session) = tui.app.session() else {
             return Ok(());
         };
-        assert_subcommands_read(&session.to_scenario().to_ron(), session.run().with_steps());
+        assert_subcommands_read(&session.to_scenario().to_ron(), session.run().get_or_replay());
     }
 }

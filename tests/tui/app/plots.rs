@@ -77,12 +77,12 @@ fn recorded_steps_lead_to_the_plotted_state_at_any_time_of_a_random_timetable() 
         tui.press("space").wait(below(2_000));
         assert!(!has_steps(tui.redraw()));
         for _ in 0..8 {
-            let (plotted, recorded) = (shown_run(&tui), shown_run(&tui).with_steps());
+            let (plotted, recorded) = (shown_run(&tui), shown_run(&tui).get_or_replay());
             assert_eq!(plotted.step_number(), recorded.step_number(), "{lines:?}");
             assert!(plotted.world() == recorded.world(), "{lines:?}");
             tui.wait(500);
         }
-        assert_eq!(shown_run(&tui).with_steps().steps_ahead(), 0, "{lines:?}");
+        assert_eq!(shown_run(&tui).get_or_replay().steps_ahead(), 0, "{lines:?}");
     }
 }
 

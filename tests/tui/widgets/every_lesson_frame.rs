@@ -109,7 +109,7 @@ fn unbreakable_parts(word: &str) -> Vec<&str> {
 
 fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
     let is_narrated = scene.narration.iter().any(|line| line.topic.is_last_step());
-    let step = scene.run_view.run.with_steps().last_step().filter(|_| is_narrated);
+    let step = scene.run_view.run.get_or_replay().last_step().filter(|_| is_narrated);
     // A field that a crash erases is shown as "lost", and not with a new value.
     let Some(step) = step.filter(|step| {
         !matches!(step.action, Action::Crash(_) | Action::Restart(_) | Action::Wipe(_))

@@ -229,7 +229,7 @@ fn default_run_tags_the_next_message_and_names_each_delivered_reply() {
             let has_next = tui.next_message().is_some();
             assert_eq!(text.matches(" next").count(), usize::from(has_next), "{screen}");
         }
-        if let Some(Action::Deliver(envelope)) = scene.run_view.run.with_steps().last_action()
+        if let Some(Action::Deliver(envelope)) = scene.run_view.run.get_or_replay().last_action()
             && matches!(envelope.from, ProcessId::Acceptor(_))
         {
             assert!(assert_delivery_is_named(&screen, &tui), "{screen}");

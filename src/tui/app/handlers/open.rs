@@ -85,7 +85,7 @@ pub(crate) fn counterexample(workspace: &mut Workspace) -> UpdateResult {
 
 pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputError> {
     let SceneInput { run, view, .. } = workspace.session()?.scene_input();
-    let replay = experiment::replay_without_bug(run.with_steps(), view)?;
+    let replay = experiment::replay_without_bug(run.get_or_replay(), view)?;
     workspace.push(replay.into());
     Ok(())
 }

@@ -20,7 +20,7 @@ pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> Up
         }
         return workspace.change_run_or_fork(change);
     }
-    let starts_afresh = workspace.session()?.run().with_steps().is_timed_anywhere();
+    let starts_afresh = workspace.session()?.run().get_or_replay().is_timed_anywhere();
     let replay = workspace.change_run_or_fork(|play| what_if::replay(play, values))?;
     workspace.replace_with_what_if(replay.into());
     if starts_afresh {

@@ -23,7 +23,7 @@ pub(crate) fn finish_write(workspace: &mut Workspace, path: &str, notice: &str) 
             Ok(())
         })?;
     }
-    if !session.run().with_steps().has_undone_change() {
+    if !session.run().get_or_replay().has_undone_change() {
         return Ok(FollowUp::notice(notice));
     }
     Ok(FollowUp::Notice(format!(

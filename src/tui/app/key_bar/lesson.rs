@@ -111,7 +111,7 @@ fn result_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
 
 fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     let step = |label| KeyHint::labeled(Move::Step, label);
-    let can_deliver = displayed_messages(scene_input.run.with_steps(), scene_input.view)
+    let can_deliver = displayed_messages(scene_input.run.get_or_replay(), scene_input.view)
         .any(|message| !scene_input.run.world().is_held(message));
     let mut hints = match scene_input.next_message() {
         Some(_) => vec![step("deliver")],
@@ -124,7 +124,7 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     // In each of those cases, Page Down does what that entry says.
     let page_down_reveals = hints.is_empty();
     if scene_input.next_message().is_none()
-        && task.allows_kind(scene_input.run.with_steps(), ActionKind::Deliver)
+        && task.allows_kind(scene_input.run.get_or_replay(), ActionKind::Deliver)
     {
         hints.push(KeyHint::new(Move::Digit(1)).available_if(can_deliver));
     }

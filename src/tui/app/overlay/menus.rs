@@ -42,9 +42,9 @@ pub(crate) fn overlay_for(
         Menu::Bugs => bug_overlay(session()?)?,
         Menu::Options => {
             let values = current_options(workspace, shows_outcome)?;
-            Overlay::Options(Box::new(OptionsMenu::new(values, session()?.run().with_steps())))
+            Overlay::Options(Box::new(OptionsMenu::new(values, session()?.run().get_or_replay())))
         }
-        Menu::Pseudocode => pseudocode_line_picker(session()?.run().with_steps()).into(),
+        Menu::Pseudocode => pseudocode_line_picker(session()?.run().get_or_replay()).into(),
         Menu::Target(targeted_command) => Overlay::TargetPrompt(Box::new(TargetPrompt::new(
             targeted_command,
             &session()?.scene_input(),
@@ -59,7 +59,7 @@ pub(crate) fn overlay_for(
             prompt_for(LinePurpose::Reach(example))?
         }
         Menu::Caption => {
-            let caption = session()?.run().with_steps().caption().unwrap_or_default();
+            let caption = session()?.run().get_or_replay().caption().unwrap_or_default();
             prompt_for(LinePurpose::Caption(caption.to_owned()))?
         }
         Menu::Save => file_name_prompt("", workspace)?,
@@ -101,7 +101,7 @@ pub(crate) fn search_overlay(
     if run_view.spoiler.is_some() {
         return Err(InputError::SearchWouldSpoil);
     }
-    let search = ReachabilitySearch::new(goal, run_view.run.with_steps())?;
+    let search = ReachabilitySearch::new(goal, run_view.run.get_or_replay())?;
     Ok(Overlay::Search(Box::new(search)))
 }
 

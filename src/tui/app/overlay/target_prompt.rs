@@ -50,14 +50,14 @@ impl TargetPrompt {
         }
         nodes.sort_by_key(|node| !view.shows_machine(*node));
         let messages = match targeted_command.targets {
-            Targets::Messages { .. } => displayed_messages(run.with_steps(), view).collect(),
+            Targets::Messages { .. } => displayed_messages(run.get_or_replay(), view).collect(),
             Targets::Nodes(_) | Targets::PartitionSide => Vec::new(),
         };
         let suggested = if messages.is_empty() { None } else { suggested_message(scene_input) };
         let selected = messages.iter().position(|&message| Some(message) == suggested);
         let may_suggest = !is_in_task || nodes.len() + messages.len() == 1;
         let with_digit =
-            |message: &Envelope| (message.clone(), run.with_steps().digits().of(message));
+            |message: &Envelope| (message.clone(), run.get_or_replay().digits().of(message));
         Self {
             targeted_command,
             nodes,

@@ -204,7 +204,7 @@ impl Session {
     pub(super) fn fork(&self) -> Option<Self> {
         let guide = self.guide()?;
         let mut fork =
-            Self::from(experiment::from_lesson_frame(guide.frame(), guide.run().with_steps()));
+            Self::from(experiment::from_lesson_frame(guide.frame(), guide.run().get_or_replay()));
         fork.selector.set_choosing_by_hand(self.selector.is_choosing_by_hand());
         Some(fork)
     }
@@ -252,7 +252,7 @@ impl Session {
         match &self.mode {
             Mode::FreePlay(play) => read(play),
             Mode::Guided(guide) => {
-                read(&experiment::from_lesson_frame(guide.frame(), guide.run().with_steps()))
+                read(&experiment::from_lesson_frame(guide.frame(), guide.run().get_or_replay()))
             }
         }
     }
@@ -356,7 +356,7 @@ impl Session {
             Mode::FreePlay(play) => play.title(),
             Mode::Guided(guide) => &guide.frame().page_spec().title,
         };
-        scenario_from_run(self.run().with_steps(), title)
+        scenario_from_run(self.run().get_or_replay(), title)
     }
 
     pub(super) fn revision(&self) -> Revision {
@@ -424,7 +424,7 @@ impl Session {
             }
             Move::Step | Move::Confirm | Move::ClickerNext => selected.cloned(),
             Move::Forward => {
-                selected.filter(|_| self.run().with_steps().steps_ahead() == 0).cloned()
+                selected.filter(|_| self.run().get_or_replay().steps_ahead() == 0).cloned()
             }
             _ => None,
         })

@@ -57,8 +57,8 @@ pub(crate) fn message_with_digit(
     digit: u8,
 ) -> Result<Envelope, InputError> {
     let SceneInput { run, view, .. } = *scene_input;
-    displayed_messages(run.with_steps(), view)
-        .find(|envelope| run.with_steps().digits().of(envelope) == Some(digit))
+    displayed_messages(run.get_or_replay(), view)
+        .find(|envelope| run.get_or_replay().digits().of(envelope) == Some(digit))
         .cloned()
         .ok_or(InputError::NoMessageWithDigit((b'0' + digit).into()))
 }

@@ -333,7 +333,7 @@ impl Workspace {
     pub(super) fn save_unless_run_is_long(&mut self) {
         let is_long = |session: &Session| {
             session.guide().is_none()
-                && session.run().with_steps().step_count_in_all_branches()
+                && session.run().get_or_replay().step_count_in_all_branches()
                     > SaveData::MAX_STEPS_TO_SAVE_AT_ONCE
         };
         if !self.session().is_ok_and(is_long) {

@@ -20,7 +20,7 @@ const MAX_VALUES_PER_LINE: usize = 8;
 const CONTINUATION_INDENT: usize = 4;
 
 pub(super) fn executed_code_lines(run_view: &RunView<'_>, width: u16) -> Vec<Line<'static>> {
-    let step = run_view.run.with_steps().last_step();
+    let step = run_view.run.get_or_replay().last_step();
     let code = step.map_or_else(Vec::new, |step| {
         executed_lines(&run_view.view.with_colored_command_names(), step)
     });

@@ -32,7 +32,7 @@ const MAX_STACKED_PLOT_ROWS: u16 = 10;
 /// Returns the costs of the newest commands and elections, for a panel of `height` rows.
 pub(crate) fn cost_table_lines(run_view: &RunView<'_>, height: u16) -> Vec<Line<'static>> {
     let max_entries = usize::from(height / 5).max(MIN_LISTED_COSTS);
-    let costs = run_view.run.with_steps().costs();
+    let costs = run_view.run.get_or_replay().costs();
     let row = |name: String, style: Style, cost: &MessageCost| {
         let delays = match (cost.message_delays_to_complete, cost.election_delays) {
             (None, _) => "-".to_owned(),

@@ -199,7 +199,7 @@ fn clamp_scroll_and_select_steps(
     scroll: &mut isize,
 ) -> RangeInclusive<u32> {
     let (rows, step_count) =
-        (i64::from(rows), i64::from(run_view.run.with_steps().length_including_steps_ahead()));
+        (i64::from(rows), i64::from(run_view.run.get_or_replay().length_including_steps_ahead()));
     let clamp = |last_listed: i64| last_listed.clamp(rows.min(step_count), step_count);
     let last_listed_unscrolled = clamp(i64::from(run_view.run.step_number()) + rows / 4);
     let last_listed = clamp(last_listed_unscrolled + *scroll as i64);
@@ -245,10 +245,12 @@ fn step_summary_lines(
     let view = &run_view.view.with_colored_command_names();
     let current = run_view.run.step_number();
     let steps =
-        numbers.filter_map(|number| Some((number, run_view.run.with_steps().step_at(number)?)));
+        numbers.filter_map(|number| Some((number, run_view.run.get_or_replay().step_at(number)?)));
     let lines = steps.map(|(number, step)| {
-        let mut line =
-            Line::from_iter([step_number_span(run_view.run.with_steps(), number), Span::raw(" ")]);
+        let mut line = Line::from_iter([
+            step_number_span(run_view.run.get_or_replay(), number),
+            Span::raw(" "),
+        ]);
         let mut messages = step.sent_messages().chain(step.action.envelope());
         if let Some(rejection) =
             messages.find_map(|envelope| run_view.rejection(envelope, Some(step)))

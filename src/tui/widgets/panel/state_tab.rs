@@ -23,7 +23,7 @@ pub(crate) fn process_state_lines(
     let (world, view) = (run_view.world(), run_view.view.with_colored_command_names());
     let actor = run_view
         .run
-        .with_steps()
+        .get_or_replay()
         .last_action()
         .and_then(|action| action.involved_processes().next());
     let inspected = inspected.filter(|process| world.cluster().contains(*process));

@@ -194,7 +194,7 @@ fn describe_status(line: StatusLine, scene: Option<&Scene<'_>>) -> String {
 
 /// Returns a line for each violation of the last step. The status line has only the first.
 fn describe_last_step_violations(scene: &Scene<'_>) -> String {
-    let last_step = scene.run_view.run.with_steps().last_step().into_iter();
+    let last_step = scene.run_view.run.get_or_replay().last_step().into_iter();
     let violations = last_step.flat_map(|step| scene.run_view.describe_violations_of(step));
     violations.map(|violation| format!("Violation: {violation}")).join("\n")
 }
@@ -257,7 +257,7 @@ fn narrate_steps_after(last_narrated_step: u32, app: &App) -> Vec<String> {
         lines.push(format!("Steps {first} to {} are not narrated.", first_narrated - 1));
     }
     for number in first..newest {
-        let Some(step) = run_view.run.with_steps().step_at(number).filter(|step| is_shown(step))
+        let Some(step) = run_view.run.get_or_replay().step_at(number).filter(|step| is_shown(step))
         else {
             continue;
         };

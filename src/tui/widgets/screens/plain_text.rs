@@ -167,7 +167,7 @@ fn sequence_diagram_as_sentences(run_view: &RunView<'_>, first_step: u32) -> Vec
     let mut sentences = vec![format!("A sequence diagram of {}", join_with_and(names))];
 
     let steps =
-        (first_step..=run.step_number()).filter_map(|number| run.with_steps().step_at(number));
+        (first_step..=run.step_number()).filter_map(|number| run.get_or_replay().step_at(number));
     let deliveries = steps.filter_map(|step| match &step.action {
         Action::Deliver(envelope) if view.shows_message(envelope) => {
             let remark = match run_view.rejection(envelope, Some(step)) {

@@ -97,7 +97,7 @@ impl<'a> SequenceFigure<'a> {
         });
         Ok(Self {
             run_view,
-            margin: StepMargin::new(run_view.run.with_steps(), step_numbers.clone()),
+            margin: StepMargin::new(run_view.run.get_or_replay(), step_numbers.clone()),
             lifelines: Lifelines {
                 run_view,
                 spacing: lifeline_spacing_beside_captions(processes.len(), usize::MAX),
@@ -128,7 +128,7 @@ impl<'a> SequenceFigure<'a> {
     fn steps(&self) -> impl Iterator<Item = (u32, &'a Step)> {
         self.step_numbers
             .clone()
-            .filter_map(|number| Some((number, self.run_view.run.with_steps().step_at(number)?)))
+            .filter_map(|number| Some((number, self.run_view.run.get_or_replay().step_at(number)?)))
     }
 
     fn arrow(&self, number: u32, step: &Step) -> Option<Arrow> {
@@ -180,7 +180,7 @@ impl<'a> SequenceFigure<'a> {
         rendering: ArrowRendering,
     ) -> Line<'static> {
         let mut line =
-            Line::from(step_number_span(self.run_view.run.with_steps(), number).style(DIM));
+            Line::from(step_number_span(self.run_view.run.get_or_replay(), number).style(DIM));
         line.push_span(Span::styled(self.margin.time(number), DIM));
         // Add "sent in step 2" unless the arrow shows when it was sent. A graphical arrow slants
         // down from its sending step, if the figure includes that step. An arrow of characters is
@@ -240,11 +240,11 @@ impl<'a> SendingSteps<'a> {
     /// Scans the run up to its current step.
     fn new(run_view: &RunView<'a>) -> Self {
         let run = run_view.run;
-        let initial = run.with_steps().step_at(1).map_or(run.world(), |step| &step.before.world);
+        let initial = run.get_or_replay().step_at(1).map_or(run.world(), |step| &step.before.world);
         let mut sending_steps = SendingTimes::new(initial, 0);
         let mut by_arrival_step = BTreeMap::new();
         let steps = (1..=run.step_number())
-            .filter_map(|number| Some((number, run.with_steps().step_at(number)?)));
+            .filter_map(|number| Some((number, run.get_or_replay().step_at(number)?)));
         for (number, step) in steps {
             let sent = delivered_or_dropped_message(step)
                 .and_then(|envelope| sending_steps.of_oldest_copy(envelope));

@@ -42,7 +42,7 @@ pub(crate) fn sequence_diagram_lines(
     step_numbers: RangeInclusive<u32>,
     width: u16,
 ) -> Vec<Line<'static>> {
-    let margin = StepMargin::new(run_view.run.with_steps(), step_numbers.clone());
+    let margin = StepMargin::new(run_view.run.get_or_replay(), step_numbers.clone());
     let width = usize::from(width).saturating_sub(margin.width());
     let mut processes = shown_processes_and_all_leaders(run_view);
     processes.retain(|process| is_involved_in_steps(run_view, step_numbers.clone(), *process));
@@ -61,10 +61,11 @@ pub(crate) fn sequence_diagram_lines(
     let caption_width = width.saturating_sub(lifelines.width()) as u16;
 
     let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
-    let steps = step_numbers.clone().map_while(|number| run_view.run.with_steps().step_at(number));
+    let steps =
+        step_numbers.clone().map_while(|number| run_view.run.get_or_replay().step_at(number));
     let entries: Vec<_> = steps.map(DiagramEntry::Step).collect();
     for ((number, entry), row) in step_numbers.zip(&entries).zip(lifelines.rows(&entries)) {
-        let mut line = Line::from(step_number_span(run_view.run.with_steps(), number));
+        let mut line = Line::from(step_number_span(run_view.run.get_or_replay(), number));
         line.push_span(Span::styled(margin.time(number), DIM));
         line.extend(row);
         line.extend(caption_of_steps(run_view, entry.steps(), caption_width));
@@ -98,7 +99,7 @@ pub(super) fn is_involved_in_steps(
     step_numbers: RangeInclusive<u32>,
     process: ProcessId,
 ) -> bool {
-    step_numbers.filter_map(|number| run_view.run.with_steps().step_at(number)).any(|step| {
+    step_numbers.filter_map(|number| run_view.run.get_or_replay().step_at(number)).any(|step| {
         let mut messages = chain(delivered_or_dropped_message(step), shown_losses(run_view, step));
         step.action.involved_processes().any(|id| id == process)
             || messages.any(|envelope| envelope.to == process)

@@ -67,7 +67,8 @@ fn page_entries<'a>(
     let run_view = lifelines.run_view;
     let last = run_view.run.step_number();
     let first_step = first_step.max(last.saturating_sub(MAX_STEPS));
-    let steps = (first_step..=last).filter_map(|number| run_view.run.with_steps().step_at(number));
+    let steps =
+        (first_step..=last).filter_map(|number| run_view.run.get_or_replay().step_at(number));
     let is_shown = |step: &&Step| {
         let message = step.action.envelope();
         message.is_none_or(|message| run_view.view.shows_message(message))
@@ -132,7 +133,8 @@ fn continues_fan(lifelines: &Lifelines<'_>, entry: &DiagramEntry<'_>, step: &Ste
 /// Returns the messages in flight, with one entry for equal messages in a row. If that makes more
 /// than `max_entries`, the last entry takes all the rest.
 fn in_flight_entries<'a>(run_view: &RunView<'a>, max_entries: usize) -> Vec<DiagramEntry<'a>> {
-    let envelopes: Vec<_> = displayed_messages(run_view.run.with_steps(), run_view.view).collect();
+    let envelopes: Vec<_> =
+        displayed_messages(run_view.run.get_or_replay(), run_view.view).collect();
     let groups = envelopes.chunk_by(|first, second| first.message == second.message);
     let mut groups: Vec<_> = groups.map(Vec::from).collect();
     if groups.len() > max_entries {

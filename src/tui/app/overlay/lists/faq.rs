@@ -189,7 +189,7 @@ fn describe_chosen_commands(scene_input: &SceneInput<'_>) -> String {
     if must_withhold_answer {
         return "Answer the question on this page first.".to_owned();
     }
-    let votes = scene_input.run.with_steps().quorum_completing_votes().take(MAX_LISTED_SLOTS);
+    let votes = scene_input.run.get_or_replay().quorum_completing_votes().take(MAX_LISTED_SLOTS);
     let mut chosen: Vec<String> = votes
         .map(|vote| {
             format!("{} for slot {}", scene_input.view.command_name(vote.command), vote.slot)
@@ -209,8 +209,9 @@ fn reachability_questions(scene_input: &SceneInput<'_>) -> Vec<PickerEntry> {
     if RunView::new(scene_input).spoiler.is_some() {
         return Vec::new();
     }
-    let entries =
-        suggested_goals(scene_input.run.with_steps(), scene_input.view).into_iter().map(|goal| {
+    let entries = suggested_goals(scene_input.run.get_or_replay(), scene_input.view)
+        .into_iter()
+        .map(|goal| {
             PickerEntry::new(format!("Can it happen that {}?", goal.text), AppCommand::Search(goal))
                 .with_group(SEARCH_GROUP)
                 .with_detail("Enter searches for a run from here that gets there.")

@@ -50,7 +50,7 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
         },
         FrameKind::Task(task) => TextPanel {
             deliveries_left: task
-                .deliveries_left(guide.run().with_steps())
+                .deliveries_left(guide.run().get_or_replay())
                 .map(|count| format_count(count, "delivery left", "deliveries left")),
             explanation: mistake_or_hint(guide),
             grade: guide.mistake().map(|_| Grade::Mistake),
