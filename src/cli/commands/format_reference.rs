@@ -15,10 +15,9 @@ const WIDTH: usize = 100;
 pub(crate) fn file_formats_help() -> String {
     let messages = MessageKind::ALL.iter().map(|kind| (kind.name().to_owned(), kind.help_text()));
     let bugs = Bug::ALL.iter().map(|bug| (bug.name().to_owned(), describe_bug(*bug)));
-    let predicates = Predicate::SIGNATURES.iter().map(|predicate| {
-        let signature = format!("{}({})", predicate.name, predicate.parameters.join(", "));
-        (signature, predicate.description.trim())
-    });
+    let predicates = Predicate::SIGNATURES
+        .iter()
+        .map(|predicate| (predicate.to_string(), predicate.description.trim()));
     let invariants = Invariant::ALL.iter().map(|invariant| {
         let heading = format!("{} {}", invariant.code(), invariant.name());
         (heading, invariant.meaning())

@@ -31,6 +31,13 @@ pub struct PredicateSignature {
     pub parameters: &'static [&'static str],
 }
 
+/// Formats the signature as in `Chosen(slot, command)`.
+impl fmt::Display for PredicateSignature {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}({})", self.name, self.parameters.join(", "))
+    }
+}
+
 /// Generates [`Predicate`] from one list of names, parameters and conditions. The doc comment of
 /// each entry is also its [`PredicateSignature::description`].
 macro_rules! predicates {

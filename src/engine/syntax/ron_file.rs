@@ -13,6 +13,7 @@ use super::error::{
     FileError, TextPosition, did_you_mean, escape_unprintable, is_unprintable, quote_user_input,
     unknown_name_message,
 };
+use crate::engine::sim::Predicate;
 
 /// The error for a backslash that the author of a file meant literally, as in a formula.
 pub(crate) const BACKSLASH_ADVICE: &str = "a backslash starts an escape sequence here; to keep \
@@ -66,8 +67,11 @@ pub(crate) fn parse_ron_with_hints<T: DeserializeOwned>(
         return Err(FileError::new(file, Some(position), message));
     }
     ron_options().from_str(text).map_err(|error| {
-        let (position, message) = describe_mistake_in_string(text, &error)
-            .unwrap_or_else(|| describe_error(text, error, hints));
+        let advice = advice_on_predicate_arguments(text, &error).unwrap_or_default();
+        let (position, message) = describe_mistake_in_string(text, &error).unwrap_or_else(|| {
+            let (position, message) = describe_error(text, error, hints);
+            (position, message + &advice)
+        });
         FileError::new(file, Some(position), escape_unprintable(&message))
     })
 }
@@ -109,6 +113,12 @@ fn describe_error(
             (start, format!("the field `{field}` appears twice; remove one of them"))
         }
         Error::Message(message) => (start, message),
+        Error::InvalidValueForType { expected, found } => {
+            (end, format!("expected {expected}, but found {found}"))
+        }
+        Error::ExpectedDifferentLength { .. } | Error::ExpectedRawValue => {
+            (end, "these parentheses hold the wrong number of values".to_owned())
+        }
         Error::ExpectedNamedStructLike(name) => match example_of(name) {
             Some(example) => expected(&format!("a value such as `{example}`")),
             None => expected("fields in parentheses, as in `(name: value)`"),
@@ -128,6 +138,30 @@ fn describe_error(
         Error::ExpectedInteger => expected("a whole number"),
         other => (end, other.to_string()),
     }
+}
+
+/// Returns text to append to the message if `error` is about the arguments of a [`Predicate`].
+fn advice_on_predicate_arguments(text: &str, error: &SpannedError) -> Option<String> {
+    let is_about_arguments = matches!(
+        error.code,
+        Error::InvalidValueForType { .. }
+            | Error::ExpectedDifferentLength { .. }
+            | Error::ExpectedRawValue
+            | Error::ExpectedInteger
+            | Error::ExpectedStructLikeEnd
+    );
+    let (before, arguments) = text_read_before(text, error).rsplit_once('(')?;
+    if !is_about_arguments || arguments.contains(')') {
+        return None;
+    }
+    let name = before.rsplit(|char: char| !char.is_alphanumeric()).next()?;
+    let signature = Predicate::SIGNATURES.iter().find(|signature| signature.name == name)?;
+    Some(format!("; the form is `{signature}`, and `paxoscope help formats` lists all predicates"))
+}
+
+/// Returns the part of `text` that the parser had read when it failed with `error`.
+fn text_read_before<'a>(text: &'a str, error: &SpannedError) -> &'a str {
+    &text[..TextPosition::from(error.span.end).byte_offset_in(text)]
 }
 
 fn hint_for<'a>(hints: &[(&str, &'a str)], struct_name: &str) -> Option<&'a str> {
@@ -154,7 +188,7 @@ fn describe_unknown_field(
 
 /// Returns the position and the message for `error` if a quotation mark or a backslash caused it.
 fn describe_mistake_in_string(text: &str, error: &SpannedError) -> Option<(TextPosition, String)> {
-    let read = &text[..TextPosition::from(error.span.end).byte_offset_in(text)];
+    let read = text_read_before(text, error);
     let (offset, message) = match error.code {
         Error::InvalidEscape(_) => (read.rfind('\\')?, BACKSLASH_ADVICE),
         Error::ExpectedStringEnd => (read.rfind('"')?, UNCLOSED_STRING_ADVICE),

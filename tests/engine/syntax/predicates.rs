@@ -49,7 +49,7 @@ fn whitespace_comments_and_quotes_are_optional() {
 #[test]
 fn parse_errors_include_the_source_position() {
     let cases = [
-        ("Chosen(_, \"a b\")", "Expected a command such as \"A\", or _ for any"),
+        ("Chosen(_, \"a b\")", "expected a command such as \"A\", or _ for any"),
         ("Chosen(_, _", "expected `)`"),
         ("Chosn(_, _)", "unknown name `Chosn`; did you mean `Chosen`?"),
         ("Active", "expected parentheses after the name"),
@@ -58,6 +58,23 @@ fn parse_errors_include_the_source_position() {
     for (text, message) in cases {
         let found = reformat(text);
         assert!(found.starts_with("--expect:1:") && found.contains(message), "{text}: {found}");
+    }
+}
+
+#[test]
+fn wrong_arguments_are_reported_with_the_form_of_the_predicate() {
+    for (text, form) in [
+        ("Chosen(\"Y\")", "`Chosen(slot, command)`"),
+        ("Chosen(1)", "`Chosen(slot, command)`"),
+        ("Chosen(1, Y, 2)", "`Chosen(slot, command)`"),
+        ("All([Up(A0), Not(Decided(1, Y))])", "`Decided(replica, slot, command)`"),
+        ("Active()", "`Active(leader)`"),
+        ("Active(L0, L1)", "`Active(leader)`"),
+        ("Sent(p1a, twice)", "`Sent(message, times)`"),
+    ] {
+        let error = reformat(text);
+        assert!(error.contains(form) && error.contains("paxoscope help formats"), "{error}");
+        assert!(!error.contains("::"), "{error}");
     }
 }
 
