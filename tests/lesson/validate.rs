@@ -292,6 +292,35 @@ fn mistake_in_a_string_is_reported_at_its_position_with_a_form_that_works() {
 }
 
 #[test]
+fn curly_quotation_marks_around_a_text_are_named_as_the_cause() {
+    for fields in [
+        "say: ^“One.”",
+        "say: ^‘One.’",
+        "say: r#^“One.”#",
+        "setup: [^“elect L0”]",
+        "kind: Task(goal: Chosen(1, ^“Y”))",
+        "say: ^\"One.”",
+        "say: \"One.”, notes: ^\"Two.\"",
+    ] {
+        assert_advice_at_caret(fields, "curly");
+    }
+}
+
+#[test]
+fn missing_comma_is_distinguished_from_a_quotation_mark_within_a_text() {
+    for (fields, advice) in [
+        (r##"say: r#"The page says ^"#1" here"#"##, "between r##\" and \"##"),
+        (r##"say: r#"One."# ^notes: "Two.""##, "expected a comma"),
+        (r#"say: "One." ^notes:"Two.""#, "expected a comma"),
+        (r#"setup: ["elect L0"^"put k a"]"#, "expected a comma"),
+        (r#"say: "Is it ^""chosen"" yet?""#, QUOTATION_MARK_EXAMPLE),
+        (r#"say: "It is 5^"", notes: "Two.""#, QUOTATION_MARK_EXAMPLE),
+    ] {
+        assert_advice_at_caret(fields, advice);
+    }
+}
+
+#[test]
 fn value_of_the_wrong_kind_is_reported_with_an_example_that_works() {
     // Each `@` is replaced by a wrong value, and then by the example in the error.
     for fields in [

@@ -19,12 +19,17 @@ use crate::engine::sim::Predicate;
 pub(crate) const BACKSLASH_ADVICE: &str = "a backslash starts an escape sequence here; to keep \
     backslashes as they are, put the text between r#\" and \"#, as in r#\"`\\lfloor n/2 \\rfloor`\"#";
 /// The error for a string without its closing delimiter.
-pub(crate) const UNCLOSED_STRING_ADVICE: &str =
-    "this text is never closed; end it with \" or, if it starts with r#\", with \"#";
+pub(crate) const UNCLOSED_STRING_ADVICE: &str = "this text is never closed; end it with a straight \
+    \" (not a curly one) or, if it starts with r#\", with \"#";
 const UNOPENED_RAW_STRING_ADVICE: &str = "a text that ends with \"# must start with r#\"";
 const QUOTATION_MARK_ADVICE: &str = "this quotation mark ends a text; if it is part of the text, \
     put the text between r#\" and \"#, as in r#\"the \"chosen\" command\"#; if it starts a new \
-    text, add the closing quotation mark that the previous text lacks";
+    text, add the closing quotation mark that the previous text lacks (a curly one doesn't count)";
+const RAW_STRING_DELIMITER_ADVICE: &str = "this \"# ends a text; if it is part of the text, add a \
+    # at both ends, so that the text is between r##\" and \"##";
+const CURLY_QUOTATION_MARK_ADVICE: &str = "this quotation mark is curly; start and end a text with \
+    straight ones, as in \"text\"";
+const CURLY_QUOTATION_MARKS: [char; 5] = ['“', '”', '„', '‘', '’'];
 const CLOSING_BRACKETS: [char; 3] = [')', ']', '}'];
 
 /// Returns the RON dialect of all Paxoscope files, in which `Some(x)` may be written as `x`, and
@@ -193,15 +198,21 @@ fn describe_mistake_in_string(text: &str, error: &SpannedError) -> Option<(TextP
         Error::InvalidEscape(_) => (read.rfind('\\')?, BACKSLASH_ADVICE),
         Error::ExpectedStringEnd => (read.rfind('"')?, UNCLOSED_STRING_ADVICE),
         Error::ExpectedComma | Error::ExpectedStructLikeEnd => {
-            let quote = read.trim_end().strip_suffix('"')?.len();
-            let rest_of_line = text[quote + 1..].lines().next()?;
+            let read = read.trim_end();
+            let quote = read.trim_end_matches('#').strip_suffix('"')?.len();
+            let rest_of_line = text[read.len()..].lines().next()?;
             if rest_of_line.starts_with('#') {
                 (quote, UNOPENED_RAW_STRING_ADVICE)
-            } else if continues_string(rest_of_line) {
-                (quote, QUOTATION_MARK_ADVICE)
-            } else {
+            } else if !continues_string(rest_of_line) {
                 return None;
+            } else if read.ends_with('#') {
+                (quote, RAW_STRING_DELIMITER_ADVICE)
+            } else {
+                (quote, QUOTATION_MARK_ADVICE)
             }
+        }
+        _ if text[read.len()..].starts_with(CURLY_QUOTATION_MARKS) => {
+            (read.len(), CURLY_QUOTATION_MARK_ADVICE)
         }
         _ => return None,
     };
@@ -214,11 +225,18 @@ fn continues_string(rest_of_line: &str) -> bool {
     let Some(word) = rest_of_line.split_whitespace().next() else {
         return false;
     };
-    let starts_item = word.ends_with(':')
-        || ["\"", "r#\"", "(", "//"].iter().any(|start| word.starts_with(start));
-    let is_next_item = starts_item && rest_of_line.starts_with(char::is_whitespace);
+    let starts_item =
+        word.contains(':') || ["\"", "r#\"", "(", "//"].iter().any(|start| word.starts_with(start));
+    let is_next_item = starts_item && rest_of_line.starts_with(char::is_whitespace)
+        || starts_with_string_in_list(rest_of_line);
     let has_text = rest_of_line.contains(|char: char| char.is_alphanumeric() || char == '"');
     has_text && !is_next_item && !word.starts_with(CLOSING_BRACKETS)
+}
+
+/// Returns `true` if `text` starts with a complete string that is followed by `,` or `]`.
+fn starts_with_string_in_list(text: &str) -> bool {
+    let contents_and_rest = text.strip_prefix('"').and_then(|text| text.split_once('"'));
+    contents_and_rest.is_some_and(|(_, rest)| rest.starts_with([',', ']']))
 }
 
 /// Quotes the rest of the line at `position`, for an error message.
