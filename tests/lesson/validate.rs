@@ -264,7 +264,7 @@ pub(super) fn assert_advice_at_caret(fields: &str, advice: &str) {
 }
 
 const QUOTATION_MARK_EXAMPLE: &str = r##"r#"the "chosen" command"#"##;
-const BACKSLASH_EXAMPLE: &str = r##"r#"`\lfloor n/2 \rfloor`"#"##;
+const BACKSLASH_EXAMPLE: &str = r##"r#"the set `A \ B`"#"##;
 
 #[test]
 fn mistake_in_a_string_is_reported_at_its_position_with_a_form_that_works() {
@@ -278,6 +278,8 @@ fn mistake_in_a_string_is_reported_at_its_position_with_a_form_that_works() {
         (r#"say: r#^"One.""#, "never closed"),
         (r#"say: "\"f\" is ^\lfloor n/2 \rfloor""#, BACKSLASH_EXAMPLE),
         (r#"say: "^\underline{b}""#, BACKSLASH_EXAMPLE),
+        (r#"say: "$^\lfloor n/2 \rfloor$""#, "math is not typeset"),
+        (r#"say: "One.\n^\nslot_in is two.""#, "start a new line instead of typing `\\n`"),
         (r#"say: "One." ^notes: "Two.""#, "expected a comma"),
         (r#"say: "One."^;"#, "expected a comma"),
         (r#"setup: ["elect L0"^)"#, "doesn't match"),

@@ -17,7 +17,9 @@ use crate::engine::sim::Predicate;
 
 /// The error for a backslash that the author of a file meant literally, as in a formula.
 pub(crate) const BACKSLASH_ADVICE: &str = "a backslash starts an escape sequence here; to keep \
-    backslashes as they are, put the text between r#\" and \"#, as in r#\"`\\lfloor n/2 \\rfloor`\"#";
+    backslashes as they are, put the text between r#\" and \"#, as in r#\"the set `A \\ B`\"#; for \
+    a line break, start a new line instead of typing `\\n`; TeX math is not typeset, so write a \
+    formula as plain text, as in `floor(n/2) + 1`";
 /// The error for a string without its closing delimiter.
 pub(crate) const UNCLOSED_STRING_ADVICE: &str = "this text is never closed; end it with a straight \
     \" (not a curly one) or, if it starts with r#\", with \"#";
