@@ -85,6 +85,7 @@ fn what_a_page_cannot_show_loads_as_typed_and_is_refused_by_the_check() {
         ("2*f+1 of 3*f+1", "formula"),
         ("(a+b)*(c+d) and (a-b)*(c-d)", "formula"),
         ("$v^*$ chosen in $b^*$", "formula"),
+        ("v^{*} chosen in b^{*}", "formula"),
         ("{b}_i is below b_{j}", "formula"),
         ("an `open one", "backtick is never closed"),
         ("an **open one", "`**` is never closed"),

@@ -234,7 +234,7 @@ fn events_with_ranges(text: &str) -> impl Iterator<Item = (Event<'_>, Range<usiz
 /// Returns why a page can't show the element that `event` starts. `before` is the text up to there.
 fn why_unsupported(event: &Event<'_>, before: &str) -> Option<MarkdownProblem> {
     let is_in_word =
-        before.ends_with(|char: char| char.is_ascii_alphanumeric() || ")]}^".contains(char));
+        before.ends_with(|char: char| char.is_ascii_alphanumeric() || ")]{}^".contains(char));
     match event {
         Event::Start(Tag::Heading { .. }) => Some(MarkdownProblem::Heading),
         Event::Start(Tag::BlockQuote(_)) => Some(MarkdownProblem::Quotation),
