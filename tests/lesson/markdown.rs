@@ -103,6 +103,24 @@ fn what_a_page_cannot_show_loads_as_typed_and_is_refused_by_the_check() {
 }
 
 #[test]
+fn tex_math_is_refused_by_the_check_but_prices_are_not() {
+    let errors = |text: &str| errors_of_page(&format!("Page(title: \"T\", say: r#\"{text}\"#)"));
+    for text in [r"$\lfloor n/2 \rfloor + 1$", "Is $b_{max}$ $5?", "$2f+1$", "$$ x = 1 $$"] {
+        assert!(errors(text).contains("math is not typeset"), "{text}: {}", errors(text));
+        assert_eq!(errors(&escape_markdown(text)), "");
+    }
+    for text in [
+        "$5 and $6",
+        "**$5**-**$6**, or US$5/US$6",
+        "5$ or 6$",
+        "`$b$`\n\n```\n$a$\n```",
+        "[A query](https://a.b/?$top=1&$skip=2)",
+    ] {
+        assert_eq!(errors(text), "", "{text}");
+    }
+}
+
+#[test]
 fn error_points_at_the_problem_within_a_long_text() {
     for (fields, advice) in [
         ("say: r#\"Lab #1 is \"easy\".\n\n    Really.\n\n    ^# Lab\"#", "heading"),
@@ -153,7 +171,7 @@ fn check_reads_every_text_of_a_page() {
 
 fn random_markdown(seed: u64) -> String {
     const PIECES: &str = "*,**,_,`,```,~~~,\\,\n,\n\n, ,    ,- ,+ ,1,. ,),#,> ,=,-,|,a,选,é,[,],](,!,:,\",\
-        https://a.b,javascript:x,<,>,<script>,<!--,&,&#27;,&#x202e;,&#9;,&#10;,&lt;,a@b.c";
+        https://a.b,javascript:x,<,>,<script>,<!--,&,&#27;,&#x202e;,&#9;,&#10;,&lt;,a@b.c,$";
     let (mut rng, pieces) = (Rng::new(seed), PIECES.split(',').collect_vec());
     (0..=seed % 16).map(|_| *rng.pick(&pieces).unwrap()).collect()
 }

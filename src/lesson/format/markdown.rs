@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 use pulldown_cmark::{CodeBlockKind, CowStr, Event, LinkType, Options, Parser, Tag, TagEnd, html};
 
 use crate::engine::syntax::is_unprintable;
@@ -62,6 +62,11 @@ pub(crate) enum MarkdownProblem {
     Link,
     #[error("a `*` or `_` within a word starts emphasis; put a formula between backticks")]
     StarInWord,
+    #[error(
+        "TeX math is not typeset; write the formula as plain text between backticks, as in \
+         `floor(n/2) + 1`, or write `\\$` for a dollar sign"
+    )]
+    Math,
     #[error(
         "this is read as part of the line above; if it starts a list or code, put a blank line \
          before it and indent all lines after the first equally, and otherwise break the line \
@@ -143,7 +148,7 @@ pub fn escape_markdown(line: &str) -> String {
     let mut markdown = String::new();
     for char in line.trim().chars() {
         let is_special = match char {
-            '\\' | '*' | '`' | '[' | '<' | '&' => true,
+            '\\' | '*' | '`' | '[' | '<' | '&' | '$' => true,
             // The underscore of `ballot_num` can't start emphasis.
             '_' => !markdown.ends_with(|previous: char| previous.is_ascii_alphanumeric()),
             // These matter only at the start of a line, or after the number of a list item.
@@ -168,6 +173,24 @@ pub fn join_markdown(first: &str, second: &str) -> String {
 
 /// Returns the first problem in `text`, and the byte offset of its first visible character.
 pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, usize)> {
+    let math = first_tex_formula(text).map(|offset| (MarkdownProblem::Math, offset));
+    chain(math, first_problem_except_math(text)).min_by_key(|&(_, offset)| offset)
+}
+
+/// Returns the byte offset of the first formula between dollar signs.
+///
+/// This follows Pandoc's rule, which leaves prices alone: the closing `$` must not follow a space
+/// or precede a digit. The parser checks only for the space.
+fn first_tex_formula(text: &str) -> Option<usize> {
+    let mut events = Parser::new_ext(text, Options::ENABLE_MATH).into_offset_iter();
+    let (_, range) = events.find(|(event, range)| {
+        matches!(event, Event::InlineMath(_) | Event::DisplayMath(_))
+            && !text[range.end..].starts_with(|char: char| char.is_ascii_digit())
+    })?;
+    Some(range.start)
+}
+
+fn first_problem_except_math(text: &str) -> Option<(MarkdownProblem, usize)> {
     let mut is_in_code = false;
     for (event, range) in events_with_ranges(text) {
         let (before, rest) = text.split_at(range.start);
