@@ -4,7 +4,7 @@ use itertools::Itertools;
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::lesson::format::{
     escape_markdown, inline_markdown_to_html, markdown_to_html, strip_inline_markdown,
-    strip_markdown,
+    strip_markdown, web_link_addresses,
 };
 use paxoscope::lesson::parse_and_validate;
 use ratatui::style::Modifier;
@@ -98,8 +98,17 @@ fn what_a_page_cannot_show_loads_as_typed_and_is_refused_by_the_check() {
     let page = r#"Page(title: "T", say: "Steps:\n    1. One\n\nDone.")"#;
     assert!(errors_of_page(page).contains("part of the line above"));
     assert!(errors_of_page(r#"Page(title: "T", say: "Then:\n2. Two")"#).contains("blank line"));
-    assert!(errors_of_page(r#"Page(title: "T", say: "[1]: https://a.b")"#).contains("never used"));
-    assert_eq!(errors_of_page(r#"Page(title: "T", say: "See [1].\n\n[1]: https://a.b")"#), "");
+}
+
+#[test]
+fn reference_style_link_is_refused_by_the_check_and_never_repeats_its_address() {
+    for (reference, shown) in [("[1]", "[1]"), ("[1][]", "[1]"), ("[it][1]", "[it][1]")] {
+        let text = format!("See {reference}.\n\n[1]: https://a.b");
+        assert_eq!(strip_markdown(&text), format!("See {shown}."));
+        assert!(web_link_addresses(&text).is_empty());
+        let errors = errors_of_page(&format!(r#"Page(title: "T", say: {text:?})"#));
+        assert!(errors.contains("`[name](https://example.org)`"), "{errors}");
+    }
 }
 
 #[test]
@@ -125,7 +134,7 @@ fn error_points_at_the_problem_within_a_long_text() {
     for (fields, advice) in [
         ("say: r#\"Lab #1 is \"easy\".\n\n    Really.\n\n    ^# Lab\"#", "heading"),
         ("say: \"`2*f+1` or `2*f+1` \\\n    is \\\"é\\\"\\u{a0}2^*f+1 of 3*f+1\"", "formula"),
-        ("notes: Some(\"One.\n\n    ^[1]: https://a.b\")", "never used"),
+        ("notes: Some(\"One.\n\n    ^[1]: https://a.b\")", "remove the colon"),
         ("say: \"Steps 2. and 3.:\n    ^2. Two\"", "blank line"),
         (
             r#"kind: Question(ask: "?", right: (text: "`a` ^`b", why: ""), wrong: [(text: "", why: "")])"#,

@@ -79,8 +79,11 @@ pub(crate) enum MarkdownProblem {
          instead of `\\n`; if it is code, put it between two lines of ```"
     )]
     IndentedCode,
-    #[error("this defines a link that is never used, and is not shown; remove the colon")]
-    UnusedLink,
+    #[error(
+        "a page can't show a link that is defined by a line such as `[name]: address`; write \
+         `[name](https://example.org)` instead or, if that line is ordinary text, remove the colon"
+    )]
+    ReferenceLink,
     #[error("a backtick is never closed; write code as in `slot_in`")]
     UnclosedBacktick,
     #[error(
@@ -123,7 +126,8 @@ pub fn markdown_to_html(text: &str) -> String {
 
 /// Returns the address of each link in `text` that leads to a web page.
 pub fn web_link_addresses(text: &str) -> Vec<String> {
-    let addresses = Parser::new(text).filter_map(link_address).map(CowStr::into_string);
+    let addresses =
+        shown_events(text).into_iter().filter_map(link_address).map(CowStr::into_string);
     addresses
         .filter(|address| WEB_SCHEMES.iter().any(|scheme| address.starts_with(scheme)))
         .collect()
@@ -215,7 +219,7 @@ fn first_problem_except_math(text: &str) -> Option<(MarkdownProblem, usize)> {
             return Some((problem, text.len() - rest.trim_start().len()));
         }
     }
-    Some((MarkdownProblem::UnusedLink, unused_link_definition(text)?))
+    Some((MarkdownProblem::ReferenceLink, first_link_definition(text)?))
 }
 
 fn starts_list_or_code(text: &str) -> bool {
@@ -226,14 +230,10 @@ fn starts_list_or_code(text: &str) -> bool {
         || number.is_some_and(|number| number.parse::<u32>().is_ok())
 }
 
-/// Returns the byte offset of the first line such as `[1]: https://example.org` that no link refers
-/// to.
-fn unused_link_definition(text: &str) -> Option<usize> {
-    let mut parser = Parser::new(text);
-    let addresses = parser.by_ref().filter_map(link_address).collect_vec();
-    let definitions = parser.reference_definitions().iter().map(|(_, definition)| definition);
-    let unused = definitions.filter(|definition| !addresses.contains(&definition.dest));
-    unused.map(|definition| definition.span.start).min()
+/// Returns the byte offset of the first line such as `[1]: https://example.org`.
+fn first_link_definition(text: &str) -> Option<usize> {
+    let parser = Parser::new(text);
+    parser.reference_definitions().iter().map(|(_, definition)| definition.span.start).min()
 }
 
 /// Returns the Markdown that has `line` as its only paragraph.
@@ -265,6 +265,11 @@ fn why_unsupported(event: &Event<'_>, before: &str) -> Option<MarkdownProblem> {
         Event::Start(Tag::Image { .. }) => Some(MarkdownProblem::Image),
         Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_) => Some(MarkdownProblem::Html),
         Event::Start(Tag::Emphasis) if is_in_word => Some(MarkdownProblem::StarInWord),
+        // Each reference would be shown with its address, so a short text could become enormous.
+        Event::Start(Tag::Link {
+            link_type: LinkType::Reference | LinkType::Collapsed | LinkType::Shortcut,
+            ..
+        }) => Some(MarkdownProblem::ReferenceLink),
         Event::Start(Tag::Link { link_type, dest_url, .. }) => {
             let has_scheme = LINK_SCHEMES.iter().any(|scheme| dest_url.starts_with(scheme));
             (!has_scheme && *link_type != LinkType::Email).then_some(MarkdownProblem::Link)
