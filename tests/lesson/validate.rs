@@ -209,6 +209,14 @@ fn page_can_start_only_from_an_earlier_page() {
 }
 
 #[test]
+fn misspelled_title_of_an_earlier_page_gets_a_suggestion() {
+    let pages = r#"pages: [(title: "L1 finishes"), (title: "Again", start: SameAs("@"))]"#;
+    let error = |title| error_text(&lesson_source(&pages.replace('@', title)));
+    assert!(error("L1 finished").contains("did you mean `L1 finishes`?"));
+    assert!(!error("Agian").contains("did you mean"), "a page can't start from itself");
+}
+
+#[test]
 fn examples_in_the_authoring_guide_are_valid() {
     let (_, summary) = parse_and_validate(FILE, &lesson_from_guide())
         .unwrap_or_else(|errors| panic!("{errors:#?}"));
