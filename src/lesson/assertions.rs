@@ -48,7 +48,9 @@ pub(super) fn check_assertion(assertion: &str, state: &State) -> Result<(), Asse
     let actual = if let Some(slot) = subject.strip_prefix("slot ")
         && let Some(slot) = slot.strip_suffix(".chosen")
     {
-        format_chosen_in_slot(slot, state)?
+        let number =
+            slot.trim().parse().map_err(|_| AssertionError::InvalidSlot(slot.to_owned()))?;
+        format_chosen_in_slot(Slot(number), state)
     } else {
         process_field_value(subject, &state.world)?
     };
@@ -118,16 +120,13 @@ fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {
 }
 
 /// Returns the commands chosen for `slot`, or `nothing`.
-fn format_chosen_in_slot(slot: &str, state: &State) -> Result<String, AssertionError> {
-    let Ok(number) = slot.trim().parse() else {
-        return Err(AssertionError::InvalidSlot(slot.to_owned()));
-    };
-    let chosen = state.history().chosen_commands_in_slot(Slot(number));
+pub(super) fn format_chosen_in_slot(slot: Slot, state: &State) -> String {
+    let chosen = state.history().chosen_commands_in_slot(slot);
     let commands: BTreeSet<CommandId> = chosen.map(|(command, _)| command).collect();
     if commands.is_empty() {
-        return Ok("nothing".to_owned());
+        return "nothing".to_owned();
     }
-    Ok(comma_separated(commands))
+    comma_separated(commands)
 }
 
 /// Returns the value of a field such as `A0.ballot_num`.

@@ -7,10 +7,13 @@ use std::fmt::Display;
 
 use itertools::{Itertools, chain};
 
+use super::assertions::format_chosen_in_slot;
 use super::format::TaskSpec;
 use crate::engine::checker::{BreadthFirstSearch, Budget, Goal, Query};
 use crate::engine::sim::{Action, ActionKind, Machine, Predicate, State, World};
-use crate::engine::syntax::{FieldError, FieldPath, format_predicate, parse_actions};
+use crate::engine::syntax::{
+    FieldError, FieldPath, format_action, format_predicate, parse_actions,
+};
 use crate::engine::timeline::RunTree;
 use crate::engine::wording::join_with_and;
 
@@ -152,6 +155,7 @@ pub(super) fn replay_solution(
     };
     let mut run = start.clone();
     let mut kinds_so_far = Vec::new();
+    let mut previous_action = String::new();
     if end_condition.holds(run.state()) {
         return Err(goal_error("already holds at the start of the task"));
     }
@@ -164,8 +168,9 @@ pub(super) fn replay_solution(
         for action in parse_actions(line, run.world()).map_err(|error| step_error(&error))? {
             if end_condition.holds(run.state()) {
                 return Err(goal_error(&format!(
-                    "is reached before solution step {number} ends; \
-                     shorten the solution or strengthen the goal"
+                    "is reached too early, by {previous_action}; strengthen the goal, or end the \
+                     solution with that action (write out a shorthand such as `phase2` as single \
+                     deliveries)"
                 )));
             }
             task.check_allowed(&action, &kinds_so_far)
@@ -173,14 +178,27 @@ pub(super) fn replay_solution(
             check_restarts_only_crashed(&action, run.world())
                 .map_err(|error| step_error(&error))?;
             kinds_so_far.push(action.kind());
+            let action_text = format_action(&action, run.world());
+            previous_action = format!("`{action_text}` in solution step {number}");
             run.apply(action).map_err(|error| step_error(&error))?;
         }
     }
     check_names_exist(path, task, run.world())?;
     if !end_condition.holds(run.state()) {
-        return Err(goal_error("is not met when the solution ends"));
+        return Err(goal_error(&describe_missed_goal(end_condition, run.state())));
     }
     Ok(run)
+}
+
+/// Returns the end of the error for a solution that leads to `state`, in which `goal` is false.
+fn describe_missed_goal(goal: &Predicate, state: &State) -> String {
+    let describe_slot =
+        |slot| format!(" (chosen in slot {slot}: {})", format_chosen_in_slot(slot, state));
+    let chosen = goal.slot().map(describe_slot).unwrap_or_default();
+    format!(
+        "is not met when the solution ends{chosen}; to see where the solution leads, temporarily \
+         replace the task with a `Demo(actions: […])` of the same actions, and open the page"
+    )
 }
 
 /// Returns why the solution of `task` can't take an action of `kind`. If a field of the task would

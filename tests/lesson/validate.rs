@@ -393,3 +393,22 @@ fn solution_that_breaks_the_rules_of_its_task_is_reported_with_the_field_to_chan
     parse_and_validate(FILE, &lesson_source(&format!("pages: [(title: \"T\", {corrected})]")))
         .unwrap();
 }
+
+#[test]
+fn solution_that_does_not_end_at_its_goal_is_reported_with_what_happens_instead() {
+    let task = |command: &str, solution: &str| {
+        format!(
+            r#"setup: ["propose L1 1 X; propose L0 1 Y; elect L1; phase1 L1 A1 A2"],
+            kind: Task(goal: ^Chosen(1, {command}), solution: [{solution}])"#
+        )
+    };
+    for (command, solution, advice) in [
+        ("X", r#""phase2 L1 A1 A2""#, "`deliver L1>A2 p2a(0.1, 1, X)` in solution step 1"),
+        ("X", r#""phase2 L1 A1", "deliver L1>A2", "deliver A2>L1""#, "in solution step 2"),
+        ("X", r#""phase2 L1 A1""#, "chosen in slot 1: nothing"),
+        ("Y", r#""phase2 L1 A1 A2""#, "chosen in slot 1: X"),
+        ("Y", r#""phase2 L1 A1 A2""#, "`Demo(actions: […])`"),
+    ] {
+        assert_advice_at_caret(&task(command, solution), advice);
+    }
+}
