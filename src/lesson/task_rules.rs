@@ -35,7 +35,7 @@ pub enum ActionNotAllowed {
     #[error("{0} is up, and a task restarts only nodes that have crashed")]
     RestartWithoutCrash(Machine),
     /// The task permits only these kinds of action, each as often as its limit says, if it has one.
-    #[error("this task allows only {}", format_action_kinds(.0))]
+    #[error("this task allows {}", describe_allowed_kinds(.0))]
     KindNotAmong(Vec<(ActionKind, Option<usize>)>),
     /// This kind of action has been used as often as the task permits.
     #[error("this task allows \"{kind}\" only {}", format_repeat_count(*.limit))]
@@ -47,14 +47,18 @@ pub enum ActionNotAllowed {
     },
 }
 
-fn format_action_kinds(kinds: &[(ActionKind, Option<usize>)]) -> String {
-    join_with_and(kinds.iter().map(|&(kind, limit)| match limit {
+fn describe_allowed_kinds(kinds: &[(ActionKind, Option<usize>)]) -> String {
+    if kinds.is_empty() {
+        return "no actions".to_owned();
+    }
+    let list = join_with_and(kinds.iter().map(|&(kind, limit)| match limit {
         // The screen counts the deliveries already.
         Some(limit) if kind != ActionKind::Deliver => {
             format!("\"{kind}\" ({})", format_repeat_count(limit))
         }
         Some(_) | None => format!("\"{kind}\""),
-    }))
+    }));
+    format!("only {list}")
 }
 
 fn format_repeat_count(count: usize) -> String {

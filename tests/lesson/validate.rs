@@ -389,6 +389,7 @@ fn solution_that_breaks_the_rules_of_its_task_is_reported_with_the_field_to_chan
     };
     assert_advice_at_caret(&task(""), "`allow: [deliver, heal]`");
     assert_advice_at_caret(&task("allow: [heal], limits: {heal: 0},"), "`limits: {heal: 1}`");
+    assert_advice_at_caret(&task("allow: [],"), "this task allows no actions; to allow");
     let corrected = task("allow: [deliver, heal], limits: {heal: 1},").replace('^', "");
     parse_and_validate(FILE, &lesson_source(&format!("pages: [(title: \"T\", {corrected})]")))
         .unwrap();
