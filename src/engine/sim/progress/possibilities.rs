@@ -268,10 +268,10 @@ impl<'a> PossibleFutures<'a> {
         if !is_connected_to_quorum(Phase::Two) {
             return false;
         }
-        // With this bug, replies to earlier ballots count as promises. They may come from acceptors
-        // that are no longer reachable.
-        let may_complete_phase_1 =
-            is_connected_to_quorum(Phase::One) || world.context().options.has_bug(Bug::StaleP1b);
+        // With this bug, a reply to an earlier ballot counts as a promise.
+        let may_use_stale_reply = world.context().options.has_bug(Bug::StaleP1b)
+            && self.has_p1b_from_unreachable_acceptor(leader);
+        let may_complete_phase_1 = is_connected_to_quorum(Phase::One) || may_use_stale_reply;
         let scout = leader.scouts.get(&ballot);
         leader.active
             || self.has_adopted_or_preempted_in_flight(leader)
@@ -280,6 +280,15 @@ impl<'a> PossibleFutures<'a> {
             })
             || may_complete_phase_1
                 && (scout.is_some() || self.may_start_election_unprovoked(leader))
+    }
+
+    /// Returns `true` if `leader` can still receive a `p1b` from an acceptor that could not answer
+    /// a new `p1a`.
+    fn has_p1b_from_unreachable_acceptor(&self, leader: &Leader) -> bool {
+        self.inbox(leader.id).any(|envelope| {
+            matches!(envelope.message, Message::P1b { .. })
+                && !self.world.can_exchange_messages(leader.id, envelope.from)
+        })
     }
 
     /// Returns `true` if a new command may get to `leader`, from a replica or in a `p1b`.
