@@ -66,6 +66,11 @@ pub fn render(screens: &[Buffer], arrows: &[Arrow], title: &str, theme: SvgTheme
     out
 }
 
+/// Returns `true` if `text` looks like an image that [`render`] has produced.
+pub fn is_rendered_image(text: &str) -> bool {
+    text.starts_with("<svg ") && text.contains(FONT_GROUP_START_TAG)
+}
+
 /// Returns the CSS that shows `count` screens in turn, the last one for twice as long. A viewer
 /// that does not animate shows only the last one.
 fn animation_css(count: usize) -> String {

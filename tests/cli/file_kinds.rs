@@ -141,6 +141,32 @@ fn handout_or_figure_never_replaces_a_lesson_a_run_or_a_log_whatever_its_name() 
 }
 
 #[test]
+fn handout_or_figure_never_replaces_markup_from_another_source() {
+    let dir = file_of_each_kind();
+    for (command, file) in REGENERATING_COMMANDS {
+        for contents in [
+            "<starting>\n{\"event\": \"send\"}",
+            "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Mine</title>",
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 9 9\"/>",
+        ] {
+            fs::write(dir.path().join(file), contents).unwrap();
+            assert_refused(&dir, &format!("{command} -o {file}"), "already exists");
+        }
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn handout_or_figure_never_replaces_another_type_of_file_through_a_link() {
+    let dir = file_of_each_kind();
+    fs::write(dir.path().join("grades.xml"), "").unwrap();
+    for (command, file) in REGENERATING_COMMANDS {
+        std::os::unix::fs::symlink("grades.xml", dir.path().join(file)).unwrap();
+        assert_refused(&dir, &format!("{command} -o {file}"), "already exists");
+    }
+}
+
+#[test]
 fn small_file_that_would_take_very_long_is_refused_with_its_limit() {
     let dir = tempdir().unwrap();
     let choice = r#"(text: "t", why: "w"),"#;

@@ -30,8 +30,8 @@ pub(crate) struct Args {
     /// Scenario, saved run, lesson, or page such as slides/31; `-` reads standard input
     #[arg(value_name = "FILE|LESSON")]
     name: String,
-    /// File to write, or `-` for standard output. An existing .svg file is
-    /// replaced, but no other file is
+    /// File to write, or `-` for standard output. An .svg file that this command
+    /// wrote earlier is replaced, but no other file is
     #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
     /// Output format
@@ -145,7 +145,9 @@ pub(crate) fn run(args: &Args, flags: &DisplayFlags) -> Result<ExitCode, CliErro
     let session = load::load_run_or_lesson(&args.name)?;
     let output = export(session, args, flags.display_options_for_file())?;
     match args.format {
-        ExportFormat::Svg => file_io::write_or_replace_markup(&args.output, &output)?,
+        ExportFormat::Svg => {
+            file_io::write_or_replace_output(&args.output, &output, svg::is_rendered_image)?;
+        }
         ExportFormat::Text | ExportFormat::Log => file_io::write_new_file(&args.output, &output)?,
     }
     Ok(ExitCode::SUCCESS)

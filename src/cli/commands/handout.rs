@@ -37,8 +37,8 @@ pub(crate) struct Args {
     /// Omit speaker notes, and what follows a quiz question or a task on its page
     #[arg(long)]
     no_answers: bool,
-    /// File to write, or `-` for standard output. An existing .html file is
-    /// replaced, but no other file is
+    /// File to write, or `-` for standard output. An .html file that this command
+    /// wrote earlier is replaced, but no other file is
     #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
 }
@@ -69,7 +69,8 @@ fn write_lesson_handout(args: &Args) -> Result<(), CliError> {
         return Err(CliError::Usage(message.to_owned()));
     }
     let audience = if args.no_answers { Audience::Student } else { Audience::Lecturer };
-    file_io::write_or_replace_markup(&args.output, &lesson_handout(&args.name, audience)?)
+    let html = lesson_handout(&args.name, audience)?;
+    file_io::write_or_replace_output(&args.output, &html, |old| old.starts_with(HTML_START))
 }
 
 fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
@@ -126,6 +127,12 @@ const MAX_DIAGRAM_COLUMNS: u16 = 80;
 /// About eight sheets of paper. A longer diagram loses its first steps.
 const MAX_SEQUENCE_DIAGRAM_ROWS: u16 = 600;
 
+/// The start of every lesson's handout. It also identifies a file as a handout that may be replaced.
+const HTML_START: &str = r#"<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="generator" content="paxoscope handout">"#;
+
 const STYLE: &str = "\
 body { max-width: 46em; margin: 2em auto; padding: 0 1em; font: 11pt/1.4 sans-serif }
 h2 { margin-top: 2em; break-after: avoid } h2 small { font-weight: normal }
@@ -149,10 +156,7 @@ fn render_lesson_html(session: &mut Session, frames: &[LessonFrame], audience: A
         first_frame_index += page_frames.len();
     }
     let title = encode_text(&*frames[0].lesson.title);
-    format!(
-        "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>{title}</title>\n\
-         <style>\n{STYLE}\n</style>\n{body}</html>\n"
-    )
+    format!("{HTML_START}\n<title>{title}</title>\n<style>\n{STYLE}\n</style>\n{body}</html>\n")
 }
 
 fn presses_to_next_frame(frame: &LessonFrame) -> usize {
