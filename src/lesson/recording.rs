@@ -9,7 +9,7 @@ use itertools::{Itertools, chain};
 use textwrap::core::Word;
 use textwrap::{WordSeparator, WordSplitter};
 
-use super::format::escape_markdown;
+use super::format::{MAX_TEXT_CHARS, escape_markdown};
 use crate::engine::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
 use crate::engine::sim::{Action, Step};
 use crate::engine::syntax::{format_cluster_and_options, format_steps};
@@ -81,6 +81,14 @@ impl Recording<'_> {
             previous_steps = steps;
         }
         text + "    ],\n)\n"
+    }
+
+    /// Returns the step number of the first caption that exceeds the limit on a lesson's texts.
+    pub fn step_of_overlong_caption(&self) -> Option<u32> {
+        let is_overlong = |caption| escape_markdown(caption).chars().count() > MAX_TEXT_CHARS;
+        let mut nodes = self.run.captioned_nodes();
+        let node = nodes.find(|&node| self.run.caption_at_node(node).is_some_and(is_overlong))?;
+        Some(self.run.step_number_of(node))
     }
 
     /// Returns the nodes of the run's tree at which the pages end, in order.

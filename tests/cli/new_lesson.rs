@@ -389,3 +389,16 @@ fn advised_command_names_the_file_in_a_way_that_a_shell_accepts() {
         assert_eq!(output.stdout, name.as_bytes(), "{advice}");
     }
 }
+
+#[test]
+fn caption_that_is_too_long_for_a_page_is_reported_with_its_step() {
+    // The stars exceed the limit only once they are escaped for Markdown.
+    for caption in ["word ".repeat(900), "*".repeat(3_000)] {
+        let run = format!(
+            r#"(format: 1, actions: ["crash A0; crash A1"],
+                captions: [(step: 1, text: "Short."), (step: 2, text: "{caption}")])"#
+        );
+        let error = make_lesson(tempdir().unwrap().path(), &run).err;
+        assert!(error.contains("the caption of step 2 is too long"), "{error}");
+    }
+}

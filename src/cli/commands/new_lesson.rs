@@ -89,11 +89,20 @@ fn lesson_from_run(
         None | Some("" | DEFAULT_RUN_TITLE) => default_title,
         Some(title) => title,
     };
-    let source = Recording { id, title, run: session.run().get_or_replay() }.to_lesson_source();
-    let (lesson, _) = parse_and_validate("the lesson", &source).map_err(|errors| {
+    let refusal = |reason: &str| {
         let name = file_io::display_path(Path::new(file));
-        CliError::Usage(format!("can't make a lesson from {name}: {}", errors[0].message))
-    })?;
+        CliError::Usage(format!("can't make a lesson from {name}: {reason}"))
+    };
+    let recording = Recording { id, title, run: session.run().get_or_replay() };
+    if let Some(step) = recording.step_of_overlong_caption() {
+        return Err(refusal(&format!(
+            "the caption of step {step} is too long for a page; shorten it, or spread it over \
+             several steps"
+        )));
+    }
+    let source = recording.to_lesson_source();
+    let (lesson, _) =
+        parse_and_validate("the lesson", &source).map_err(|errors| refusal(&errors[0].message))?;
     if let Err(error) = check_lesson_fits_screen(lesson) {
         print_to_stderr(&format!("warning: {}", error.message));
     }

@@ -14,6 +14,7 @@ pub use markdown::{
     markdown_to_html, parse_markdown, strip_inline_markdown, strip_markdown, web_link_addresses,
 };
 pub(crate) use markdown::{as_inline, first_markdown_problem};
+pub(crate) use page::MAX_TEXT_CHARS;
 pub use page::{
     ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LessonText, MarkdownText, NewRunSpec,
     Page, PageKind, PagePanel, PageStart, QuestionSpec, SlotStripSpec, TaskSpec, TimedPartSpec,

@@ -17,7 +17,7 @@ use crate::engine::syntax::{TimedLine, is_unprintable, quote_user_input, unknown
 
 /// The maximum length of a text, in characters. This is about twice what an 80x24 screen holds. The
 /// memory that deeply nested lists need on screen grows with the square of this limit.
-const MAX_TEXT_CHARS: usize = 4_000;
+pub(crate) const MAX_TEXT_CHARS: usize = 4_000;
 
 /// One page of a lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
