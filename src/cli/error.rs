@@ -14,6 +14,9 @@ pub(crate) enum CliError {
     /// The arguments parsed, but ask for something impossible.
     #[error("{0}")]
     Usage(String),
+    /// No lesson has the id `name`. `suggestion` is a similar name that is valid.
+    #[error("there is no lesson `{name}`; {}", advice_on_unknown_lesson(.suggestion.as_deref()))]
+    NoSuchLesson { name: String, suggestion: Option<String> },
     /// A file can't be read or written, or is invalid.
     #[error(transparent)]
     File(#[from] FileError),
@@ -26,4 +29,11 @@ pub(crate) enum CliError {
     Input(io::Error),
     #[error("can't write the output: {0}")]
     Output(#[from] io::Error),
+}
+
+fn advice_on_unknown_lesson(suggestion: Option<&str>) -> String {
+    match suggestion {
+        Some(name) => format!("did you mean `{name}`?"),
+        None => "run `paxoscope lesson` to list them".to_owned(),
+    }
 }

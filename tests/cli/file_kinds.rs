@@ -96,6 +96,19 @@ fn reference_sheet_can_be_named_before_or_after_the_options() {
 }
 
 #[test]
+fn misspelled_name_of_a_handout_gets_the_closest_sheet_or_lesson_as_a_suggestion() {
+    let dir = tempdir().unwrap();
+    for (line, suggestion) in [
+        ("handout pseudocod", "pseudocode"),
+        ("handout log-formt", "log-format"),
+        ("handout pseudocode-tou", "pseudocode-tour"),
+        ("export pseudocod", "pseudocode-tour"),
+    ] {
+        assert_refused(&dir, line, &format!("did you mean `{suggestion}`?"));
+    }
+}
+
+#[test]
 fn handout_is_not_written_under_the_name_of_another_format() {
     let dir = file_of_each_kind();
     for (name, file, advice) in [

@@ -14,6 +14,7 @@ use crate::cli::error::CliError;
 use crate::cli::{file_io, load};
 use crate::engine::protocol::{OnDuplicateRequest, ProtocolOptions};
 use crate::engine::sim::{ActionKind, Notation};
+use crate::engine::syntax::did_you_mean;
 use crate::engine::wording::format_count;
 use crate::lesson::format::{
     Lesson, Page, PageKind, PagePanel, inline_markdown_to_html, join_markdown, markdown_to_html,
@@ -24,6 +25,8 @@ use crate::tui::scene::Scene;
 use crate::tui::widgets;
 use crate::tui::widgets::DisplayOptions;
 
+const PSEUDOCODE_NAME: &str = "pseudocode";
+const LOG_FORMAT_NAME: &str = "log-format";
 const LOG_FORMAT: &str = include_str!("../../../assets/handout/log-format.md");
 
 #[derive(clap::Args, Debug)]
@@ -45,11 +48,22 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     match args.name.as_str() {
-        "pseudocode" => write_reference_sheet(&args.output, &pseudocode_handout())?,
-        "log-format" => write_reference_sheet(&args.output, LOG_FORMAT)?,
-        _ => write_lesson_handout(args)?,
+        PSEUDOCODE_NAME => write_reference_sheet(&args.output, &pseudocode_handout())?,
+        LOG_FORMAT_NAME => write_reference_sheet(&args.output, LOG_FORMAT)?,
+        _ => write_lesson_handout(args).map_err(with_reference_sheet_suggestion)?,
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// If `error` is about an unknown lesson whose name is closest to a reference sheet's, suggests
+/// that sheet instead of a lesson.
+fn with_reference_sheet_suggestion(error: CliError) -> CliError {
+    let CliError::NoSuchLesson { name, suggestion } = error else {
+        return error;
+    };
+    let names = chain([PSEUDOCODE_NAME, LOG_FORMAT_NAME], suggestion.as_deref());
+    let suggestion = did_you_mean(&name, names).map(str::to_owned);
+    CliError::NoSuchLesson { name, suggestion }
 }
 
 fn write_reference_sheet(path: &Path, markdown: &str) -> Result<(), CliError> {
