@@ -18,10 +18,11 @@ use crate::engine::syntax::{
 };
 use crate::engine::wording::truncate;
 
-/// A run can be converted into a lesson. This limit leaves room for the longest possible run.
+/// The maximum size of a lesson file. It is large enough for a lesson that is made from the longest
+/// possible run.
 const MAX_FILE_BYTES: usize = 4 << 20;
 const MAX_PAGES: usize = 200;
-/// Students answer with the keys 1 to 9, and the right answer takes one of them.
+/// Students answer with the keys 1 to 9, and one of those keys is needed for the right answer.
 const MAX_WRONG_ANSWERS: usize = 8;
 const MAX_PANELS: usize = 2;
 const MAX_ID_LEN: usize = 64;
@@ -242,7 +243,8 @@ impl Lesson {
         self.check_shows_lists()
     }
 
-    /// Checks each page's answers and its number of panels. Long lists would be slow to lay out.
+    /// Checks that no page has too many answers or panels, because long lists would be slow to lay
+    /// out. Also checks the position of each right answer.
     fn check_page_limits(&self) -> Result<(), FieldError> {
         for (index, page) in self.pages.iter().enumerate() {
             let path = Self::page_field_path(index);
@@ -308,7 +310,7 @@ impl Lesson {
     }
 
     /// Returns `number` if that page is shown. For a hidden page, returns the next shown page, or
-    /// else the last shown page. Returns `None` if the lesson has no such page.
+    /// the last shown page if none follows. Returns `None` if the lesson has no such page.
     pub fn shown_page_near(&self, number: usize) -> Option<usize> {
         let previous = number.checked_sub(1).filter(|previous| *previous < self.pages.len())?;
         let last = || self.shown_pages().last().map(|(number, _)| number);

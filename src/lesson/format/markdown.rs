@@ -1,8 +1,9 @@
-//! The Markdown of lessons: `CommonMark`, as far as a terminal can show it.
+//! Parses and checks the Markdown in lessons, which is the subset of `CommonMark` that a terminal
+//! can show.
 //!
-//! A page can show emphasis, code, lists and links. Another element, such as a heading, is
-//! shown as it was typed, and is a [`MarkdownProblem`] for `paxoscope check`. The screen and the
-//! handouts both start from [`shown_events`], so they agree.
+//! A page can show emphasis, code, lists and inline links. Any other element, such as a heading, is
+//! shown as it was typed, and `paxoscope check` reports it as a [`MarkdownProblem`]. The screen and
+//! the handouts are both built from [`shown_events`], so they show the same text.
 
 use std::ops::Range;
 
@@ -13,7 +14,8 @@ use crate::engine::syntax::is_unprintable;
 
 const LINK_SCHEMES: [&str; 3] = ["https://", "http://", "mailto:"];
 const WEB_SCHEMES: [&str; 2] = ["https://", "http://"];
-/// A line that begins with a no-break space can't be a list or a quotation, as `>= 0.1` would be.
+/// A no-break space, which is put before a single line such as a choice. It keeps the parser from
+/// reading the line as a list or a quotation, which would happen to `>= 0.1`.
 const INLINE_PREFIX: &str = "\u{a0}";
 
 /// A run of text in a single style.
@@ -39,7 +41,8 @@ pub struct Paragraph {
     pub is_code: bool,
 }
 
-/// Markdown that a page would not show as its author intended. It says what to write instead.
+/// Markdown that a page would not show as its author intended. Each message says what to write
+/// instead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub(crate) enum MarkdownProblem {
     #[error(
@@ -167,7 +170,9 @@ pub fn escape_markdown(line: &str) -> String {
     markdown
 }
 
-/// Returns `second` after `first`: in the same paragraph, unless a list or code is in the way.
+/// Joins two texts. `second` continues the last paragraph of `first` if `first` ends with a
+/// paragraph and `second` starts with one. Otherwise, such as after a list, a blank line separates
+/// them.
 pub fn join_markdown(first: &str, second: &str) -> String {
     let are_paragraphs = Parser::new(first).last() == Some(Event::End(TagEnd::Paragraph))
         && Parser::new(second).next() == Some(Event::Start(Tag::Paragraph));
@@ -241,8 +246,9 @@ pub(crate) fn as_inline(line: &str) -> String {
     format!("{INLINE_PREFIX}{line}")
 }
 
-/// Removes the indentation that `text` has from its place in a file, which would make it code. The
-/// first line has none, because it follows the opening quotation mark.
+/// Removes the indentation that `text` has because of its place in a file, which Markdown would
+/// read as code. The first line doesn't count toward that indentation, because it follows the
+/// opening quotation mark.
 pub(super) fn without_file_indentation(text: &str) -> String {
     let text = text.replace("\r\n", "\n").replace('\t', "    ");
     let (first, rest) = text.split_once('\n').unwrap_or((&text, ""));
@@ -254,7 +260,8 @@ fn events_with_ranges(text: &str) -> impl Iterator<Item = (Event<'_>, Range<usiz
     Parser::new_ext(text, Options::ENABLE_TABLES).into_offset_iter()
 }
 
-/// Returns why a page can't show the element that `event` starts. `before` is the text up to there.
+/// Returns why a page can't show the element that `event` starts, or `None` if it can. `before` is
+/// the text that precedes the element.
 fn why_unsupported(event: &Event<'_>, before: &str) -> Option<MarkdownProblem> {
     let is_in_word =
         before.ends_with(|char: char| char.is_ascii_alphanumeric() || ")]{}^".contains(char));
@@ -279,8 +286,9 @@ fn why_unsupported(event: &Event<'_>, before: &str) -> Option<MarkdownProblem> {
     }
 }
 
-/// Returns the events of `text`, with each unsupported element as its source text. A link is
-/// followed by its address, because it can't be clicked in a terminal or on paper.
+/// Returns the parser's events for `text`, with each unsupported element replaced by its source
+/// text. Each link is followed by its address, because a link can't be clicked in a terminal or on
+/// paper.
 fn shown_events(text: &str) -> Vec<Event<'_>> {
     let mut events = events_with_ranges(text);
     let mut shown = Vec::new();
@@ -295,10 +303,11 @@ fn shown_events(text: &str) -> Vec<Event<'_>> {
             continue;
         }
         match event {
-            // The parser has decoded entities, such as `&#27;` for Escape.
+            // Replace unprintable characters, which the parser can produce by decoding an entity,
+            // such as `&#27;` for Escape.
             Event::Text(text) => shown.push(printable_text(&text)),
             Event::Start(Tag::CodeBlock(_)) => {
-                // The name of its language is dropped, because it may contain entities too.
+                // Drop the name of the block's language, because it may contain entities too.
                 shown.push(Event::Start(Tag::CodeBlock(CodeBlockKind::Indented)));
             }
             Event::SoftBreak => shown.push(Event::Text(" ".into())),
@@ -340,7 +349,8 @@ struct ParagraphBuilder {
     spans: Vec<StyledSpan>,
     /// The number of the next item of each open list, or `None` for bullets.
     next_numbers: Vec<Option<u64>>,
-    /// The marker of each open list item or block of code. It turns into spaces once it is used.
+    /// The marker of each open list item or block of code. After a marker has been used for a
+    /// paragraph, it is replaced by spaces, which indent the following paragraphs.
     markers: Vec<String>,
     bold_depth: usize,
     italic_depth: usize,
@@ -409,7 +419,7 @@ impl ParagraphBuilder {
         let Some(last) = self.spans.last_mut() else {
             return;
         };
-        // A block of code ends with a newline.
+        // Remove the newline with which a block of code ends.
         last.text.truncate(last.text.trim_end_matches('\n').len());
         let spans = std::mem::take(&mut self.spans);
         let marker = self.markers.concat();

@@ -16,7 +16,8 @@ use crate::engine::sim::{ActionKind, PlotQuantity, Predicate};
 use crate::engine::syntax::{TimedLine, is_unprintable, quote_user_input, unknown_name_message};
 
 /// The maximum length of a text, in characters. This is about twice what an 80x24 screen holds. The
-/// memory that deeply nested lists need on screen grows with the square of this limit.
+/// limit must stay low, because the memory needed to draw deeply nested lists grows with the square
+/// of their length.
 pub(crate) const MAX_TEXT_CHARS: usize = 4_000;
 
 /// One page of a lesson.
@@ -63,9 +64,9 @@ pub struct Page {
     /// away the answer to a question.
     #[serde(default)]
     pub hides_last_step: bool,
-    /// Whether a question keeps the marks that could otherwise give its answer away: what is
-    /// chosen, which leader is outdated, which replies are rejections, and which side of a
-    /// partition has a quorum.
+    /// Whether a question shows the marks that are normally hidden because they could give its
+    /// answer away. These marks say what is chosen, which leader is outdated, which replies are
+    /// rejections, and which side of a partition has a quorum.
     #[serde(default)]
     pub keeps_marks: bool,
 
@@ -319,7 +320,7 @@ pub struct ChoiceSpec {
     pub why: MarkdownText,
 }
 
-/// An exercise in which the student steers a run to a goal, as its author wrote it.
+/// A [task](crate::lesson::Task), as its author wrote it.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TaskSpec {
@@ -385,8 +386,8 @@ impl<'de> Deserialize<'de> for ViewItem {
     }
 }
 
-/// A line from a lesson file, such as a title or an action. It is safe to print, and has been joined
-/// if it was wrapped in the file.
+/// A line from a lesson file, such as a title or an action. It is safe to print. Each run of
+/// whitespace has been replaced by one space, so the line may be wrapped in the file.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LessonText(String);
 
@@ -426,7 +427,7 @@ pub(super) fn deserialize_title<'de, D: Deserializer<'de>>(
     Ok(LessonText(title.replace('\n', " ")))
 }
 
-/// Markdown from a lesson file. It is safe to print, and lacks the file's indentation.
+/// Markdown from a lesson file. It is safe to print, and the file's indentation has been removed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct MarkdownText(String);
 

@@ -1,8 +1,10 @@
-//! The string literals of a lesson file, as they are typed.
+//! Examines the string literals in the source text of a lesson file, to find mistakes and to locate
+//! errors within a text.
 //!
-//! RON has two kinds. In an *ordinary* string, `"…"`, a backslash starts an escape sequence. A *raw*
-//! string, `r#"…"#`, keeps backslashes and quotation marks as they are. Some mistakes with either
-//! kind are valid RON, and can't be recognized once the parser has decoded the string.
+//! RON has two kinds of string literal. In an *ordinary* string, `"…"`, a backslash starts an
+//! escape sequence. A *raw* string, `r#"…"#`, keeps backslashes and quotation marks as they are.
+//! Some mistakes with either kind are valid RON, and can't be recognized once the parser has
+//! decoded the string.
 
 use std::iter::from_fn;
 
@@ -19,14 +21,15 @@ struct StringLiteral<'a> {
 }
 
 impl StringLiteral<'_> {
-    /// Returns the byte offset in the document, and the message, of the first mistake.
+    /// Returns the first mistake in this literal, as a byte offset in the document and a message.
     fn first_mistake(&self) -> Option<(usize, &'static str)> {
         if let Some(hashes) = self.raw_hashes {
             // A raw string that lacks its closing `#` runs on to the end of the next raw string.
             let has_next_string = self.contents.contains(&format!("r{hashes}\""));
             return has_next_string.then_some((self.offset - 1, UNCLOSED_STRING_ADVICE));
         }
-        // RON would read `\neq` as a line break and "eq", and `\times` as a tab and "imes".
+        // Look for a backslash that seems to start a word. RON would read `\neq` as a line break
+        // and "eq", and `\times` as a tab and "imes".
         let starts_word = |escaped: &str| {
             let rest = escaped.strip_prefix(['n', 'r', 't']).unwrap_or_default();
             rest.starts_with(|char: char| char.is_ascii_lowercase())
@@ -46,8 +49,8 @@ pub(super) fn first_string_mistake(file: &str, source: &str) -> Option<FileError
     Some(FileError::new(file, Some(TextPosition::from_byte_offset(source, offset)), message))
 }
 
-/// A place in a text, given as the start of a word. Unlike an offset, it can be found again in the
-/// file, where the text is indented and may have escape sequences.
+/// A place in a text, identified by the word that starts there. Unlike an offset, the word can be
+/// found again in the file, where the text is indented and may contain escape sequences.
 pub(crate) struct PlaceInText {
     word: String,
     /// How often `word` occurs earlier in the text.
@@ -63,8 +66,9 @@ impl PlaceInText {
         Self { earlier_occurrences: before.matches(&word).count(), word }
     }
 
-    /// Returns the position of this place in `source`, given the position of its string there.
-    /// Returns `None` if the word is typed with an escape sequence.
+    /// Returns the position of this place in `source`, the contents of the file. `string` is the
+    /// position of the string literal that holds the text. Returns `None` if the word is typed with
+    /// an escape sequence.
     pub(crate) fn position_in(&self, source: &str, string: TextPosition) -> Option<TextPosition> {
         if self.word.is_empty() {
             return None;
@@ -78,7 +82,7 @@ impl PlaceInText {
 }
 
 /// Returns the string literals of `source` from the byte offset `cursor` on, except for those in
-/// comments. It ends at a string or a comment that is never closed.
+/// comments. The iterator stops at a string or a comment that is never closed.
 fn string_literals(source: &str, mut cursor: usize) -> impl Iterator<Item = StringLiteral<'_>> {
     from_fn(move || {
         let quote = next_quote_outside_comments(source, cursor)?;
@@ -111,8 +115,8 @@ fn next_quote_outside_comments(source: &str, mut cursor: usize) -> Option<usize>
     }
 }
 
-/// Returns the characters of `text` with their byte offsets, except for each one that a backslash
-/// escapes.
+/// Returns the characters of `text` with their byte offsets, skipping each character that a
+/// backslash escapes.
 fn unescaped_chars(text: &str) -> impl Iterator<Item = (usize, char)> {
     let mut chars = text.char_indices();
     from_fn(move || {
