@@ -1,8 +1,8 @@
 //! Checks the assertions in a lesson page's `expect` list against the page's run.
 //!
 //! There are three forms: `A0.ballot_num: 0.1`, `slot 1.chosen: A` and `in flight: A0>L0 p1b`. In a
-//! timed simulation (one on a virtual clock), an assertion can also give a range for a measurement:
-//! `elections: 0 to 2`.
+//! [timed simulation](super::format::TimedSpec), an assertion can also give a range for a
+//! measurement, as in `elections: 0 to 2`.
 
 use std::collections::BTreeSet;
 
@@ -112,7 +112,8 @@ pub(super) fn measurement_named_in(
 }
 
 fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {
-    // Parsing a delivery fails if no message in flight matches, and also if several do.
+    // Parsing a delivery performs the check, because it succeeds only if exactly one message in
+    // flight matches.
     match parse_action(&format!("deliver {message}"), world) {
         Ok(_) => Ok(()),
         Err(cause) => Err(AssertionError::NotInFlight { message: message.to_owned(), cause }),

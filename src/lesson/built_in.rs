@@ -34,8 +34,8 @@ macro_rules! lessons {
 ///
 /// Panics if a lesson has a syntax error, which is a bug in Paxoscope.
 pub fn built_in_lessons() -> &'static [Arc<Lesson>] {
-    // A `LazyLock` would hold a pointer to the parser, which the unit tests would then compile
-    // although they never call it.
+    // This is not a `LazyLock`, because that would hold a pointer to the parser. The unit tests
+    // would then have to compile the parser, although they never call it.
     static LESSONS: OnceLock<Vec<Arc<Lesson>>> = OnceLock::new();
     LESSONS.get_or_init(|| {
         let parse = |source: &BuiltInLessonSource| {
@@ -98,13 +98,13 @@ pub fn split_page_suffix(name: &str) -> (&str, Option<usize>) {
 pub struct LinkedCodeLine {
     /// The text, indented by two spaces per level.
     pub text: &'static str,
-    /// The lesson and page number (from 1) that explain this line, or else the page of the line
-    /// above. `None` for a heading.
+    /// The lesson and the page number (from 1) that explain this line. A line without its own
+    /// explanation links to the same page as the line above. This is `None` for a heading.
     pub page: Option<(&'static Arc<Lesson>, usize)>,
 }
 
-/// Returns the pseudocode of every role. `options` affect the wording of lines, but remove none. A
-/// line that no page explains links to the same page as the line above it.
+/// Returns the pseudocode of every role, with links to the built-in lessons. `options` can change
+/// the wording of a line, but never remove a line.
 pub fn pseudocode_with_lesson_links(options: &ProtocolOptions) -> Vec<LinkedCodeLine> {
     let mut lines = Vec::new();
     for listing in LISTINGS {

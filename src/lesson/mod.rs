@@ -1,7 +1,7 @@
 //! Compiling, playing and validating lessons.
 //!
-//! A lesson is a list of pages. A page shows text and a simulated cluster, and may ask a
-//! multiple-choice question or set a [`Task`].
+//! A lesson is a list of [pages](LessonFrame). Each page shows text and a simulated cluster, and
+//! may ask a multiple-choice question or set a [`Task`].
 //!
 //! [`lesson_frames`] runs a parsed [`Lesson`](format::Lesson) on the simulator and
 //! returns one [`LessonFrame`] per key press. Every state that a lesson shows thus comes from a

@@ -31,8 +31,9 @@ const FIELD_INDENT: &str = "            ";
 /// The indentation of the lines of a page's text, except for the first.
 const TEXT_INDENT: &str = "                ";
 
-/// The start of every page's `shows`, the list of what it displays. Replicas are added only where
-/// needed, because on an 80x24 screen they cut off the acceptors' `accepted`.
+/// The start of every page's `shows`, the list of what the page displays. Replicas are added only
+/// where they are needed, because on an 80x24 screen they leave too little room for the acceptors'
+/// `accepted`.
 const ALWAYS_SHOWN_ITEMS: &str = r#""leaders.active", "leaders.ballot_num", "leaders.proposals",
         "acceptors.ballot_num", "acceptors.accepted", "acceptors.gc_slot", "rules""#;
 /// Added to `shows` unless the caption asks a question, whose answer these could give away.
@@ -42,10 +43,11 @@ const REPLICA_ITEMS: &str = r#""replicas.proposals", "replicas.log""#;
 /// Added to `shows` if the page's last step violates an invariant, so that the page says which one.
 const VIOLATION_ITEMS: &str = r#""details""#;
 
-/// Maximum number of milestones that get a page, after the last caption.
+/// The maximum number of milestones after the last caption that get their own page.
 const MAX_MILESTONES: usize = 15;
 
-/// Leaves room in the header of an 80-column screen for the page number.
+/// The maximum width of a title that is taken from a caption's question. It leaves room for the
+/// page number in the header of an 80-column screen.
 const MAX_QUESTION_TITLE_WIDTH: usize = 50;
 
 /// A run that is to become a lesson.
@@ -62,8 +64,10 @@ impl Recording<'_> {
     /// Returns the text of a lesson file.
     ///
     /// Pages are made for the captions of all branches, and then for the later milestones and the
-    /// last step of the current branch. Timestamps are dropped. With hundreds of captions, or
-    /// dozens late in a very long run, the lesson exceeds the size limits.
+    /// last step of the current branch. Timestamps are dropped.
+    ///
+    /// The result is not validated. It can exceed the size limits of a lesson if the run has
+    /// hundreds of captions, or dozens of captions late in a very long run.
     pub fn to_lesson_source(&self) -> String {
         let (id, title) = (self.id, escape_markdown(self.title));
         let mut text =
@@ -94,7 +98,8 @@ impl Recording<'_> {
     /// Returns the nodes of the run's tree at which the pages end, in order.
     fn page_end_nodes(&self) -> Vec<TreeNodeId> {
         let mut nodes: Vec<_> = self.run.captioned_nodes().collect();
-        // The captions' pages have passed these steps, so another page for one would run backward.
+        // Skip the milestones at or before a caption. The captions' pages come first and already
+        // include those steps, so a page for such a milestone would go back in time.
         let passed: BTreeSet<_> = self.run.nodes_up_to_captions().collect();
         let mut at_end = self.run.with_only_replayed_steps_ahead();
         at_end.jump_to_end();
@@ -235,8 +240,9 @@ fn format_say_field(line: &str) -> String {
     textwrap::fill(&field, options).trim_start().to_owned()
 }
 
-/// Splits the `say` field at each single space before a letter. Only there is a line break sure to
-/// mean the same in Markdown: before `-` or `1.`, for example, it would start a list.
+/// Splits the `say` field into the pieces between which a line may be wrapped. It splits only at a
+/// single space before a letter, because a line break elsewhere could change the meaning of the
+/// Markdown. Before `-` or `1.`, for example, a line break would start a list.
 fn split_before_words(field: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
     let is_break = |&index: &usize| {
         let (before, after) = field.split_at(index);
@@ -253,7 +259,8 @@ fn first_question(caption: &str) -> Option<&str> {
     up_to_mark.rsplit(". ").next()
 }
 
-/// Returns `name`, with a number if it is `taken`. A student's progress identifies pages by title.
+/// Returns `name`, with a number appended if it is already `taken`, and adds the result to `taken`.
+/// Titles must be unique because a student's progress identifies pages by title.
 fn unique_title(name: &str, taken: &mut BTreeSet<String>) -> String {
     let mut title = name.to_owned();
     let mut number = 1;

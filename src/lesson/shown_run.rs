@@ -1,8 +1,10 @@
-//! The run on screen, which under a plot has no steps until something asks for them.
+//! Gives access to the run on screen. If the screen shows a lesson's plot, the run's steps are
+//! recorded only on demand.
 //!
-//! A plot covers thousands of steps of about 13 KB each, but drawing it takes only the last state
-//! and the clock. Panels, experiments, saved files and some menus need the steps too. They are then
-//! recorded by playing the timetable again, and are kept until the lesson moves on or back.
+//! A plot covers thousands of steps of about 13 KB each, but drawing it requires only the last
+//! state and the clock. Panels, experiments, saved files and some menus need the steps too. The
+//! steps are then recorded by playing the timetable again, and are kept until the lesson moves to
+//! another frame.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -11,7 +13,8 @@ use super::timed_part::TimedPart;
 use crate::engine::sim::{Clock, History, State, World};
 use crate::engine::timeline::{RunTree, UnrecordedRun};
 
-/// A part plays in real time, or faster if it would otherwise take longer than this.
+/// The maximum duration of the animation of one [`TimedPart`]. A shorter part plays in real time,
+/// and a longer part is sped up.
 const MAX_PLAYING_TIME: Duration = Duration::from_secs(5);
 
 /// A run at the state that is on screen. Only [`Self::get_or_replay`] can be expensive.
@@ -58,8 +61,10 @@ impl<'a> ShownRun<'a> {
         }
     }
 
-    /// Returns the run with all its steps. For a plot, the first call records them, which can take
-    /// a second and 200 MB. So turning or drawing a plot's page must not call this.
+    /// Returns the run with all its steps.
+    ///
+    /// For a plot, the first call records the steps, which can take a second and 200 MB. Code that
+    /// turns to a page or draws it must therefore not call this method.
     pub fn get_or_replay(self) -> &'a RunTree {
         match self {
             Self::Recorded(run) => run,
@@ -78,8 +83,8 @@ impl<'a> From<&'a RunTree> for ShownRun<'a> {
 #[derive(Debug)]
 pub struct PlottedRun {
     part: Arc<TimedPart>,
-    /// The steps and the lines of the timetable before this time have been played. It is `None`
-    /// once the whole part has.
+    /// The virtual time that the animation has reached. The steps and timetable lines before this
+    /// time have been played. This is `None` once the whole part has been played.
     played_until: Option<Duration>,
     current: UnrecordedRun,
     /// All steps to the end of `part`, positioned at `current`.
@@ -97,7 +102,7 @@ impl PlottedRun {
         }
     }
 
-    /// Returns `true` if something has asked for the steps.
+    /// Returns `true` if [`ShownRun::get_or_replay`] has recorded the steps.
     pub fn has_steps(&self) -> bool {
         self.recorded.get().is_some()
     }
@@ -107,8 +112,8 @@ impl PlottedRun {
         self.played_until.is_some()
     }
 
-    /// Goes back to the start of the part, so that the plot can grow while the class watches.
-    /// A plot's first part stays as it is, because the page would open with an empty plot.
+    /// Goes back to the start of the part, so that the plot can grow while the class watches. Does
+    /// nothing for a plot's first part, because the page would then open with an empty plot.
     pub fn start_playing(&mut self) {
         if let Some(previous) = self.part.previous() {
             self.played_until = Some(self.part.interval.start);

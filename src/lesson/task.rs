@@ -1,8 +1,7 @@
-//! Follows a student's attempt at a task: detects success and dead ends, and suggests the next
+//! Follows a student's attempt at a [`Task`]: detects success and dead ends, and suggests the next
 //! step.
 //!
-//! A *task* asks the student to steer a run to a goal, such as getting A chosen. A *dead end* is a
-//! state from which the goal can't be reached.
+//! A *dead end* is a state from which the task's goal can't be reached.
 
 use std::collections::BTreeSet;
 
@@ -15,10 +14,11 @@ use crate::engine::protocol::MessageKind;
 use crate::engine::sim::{Action, ActionKind, ClientRequest, Step};
 use crate::engine::timeline::{RunTree, TreeNodeId};
 
-/// Keeps the search for a suggestion short, because the student waits for it.
+/// The maximum number of steps in the search for a suggestion. The search must be short, because
+/// the student waits for it.
 const MAX_SUGGESTION_SEARCH_STEPS: usize = 180_000;
 
-/// An exercise in which the student steers a run to a goal state.
+/// A *task*: an exercise in which the student steers a run to a goal, such as getting A chosen.
 ///
 /// A task holds no progress of its own. Its methods take the student's `run`, which must pass
 /// through the state in which the task began.
@@ -30,8 +30,7 @@ pub struct Task {
     pub hints: Vec<String>,
     spec: Box<TaskSpec>,
     start: TreeNodeId,
-    /// Kinds of messages that the page hides, and that the search for a solution therefore doesn't
-    /// deliver.
+    /// The kinds of message that the page hides. The search for a solution doesn't deliver them.
     hidden_messages: BTreeSet<MessageKind>,
 }
 
@@ -111,8 +110,8 @@ impl Task {
         self.spec.allow.iter().map(|&kind| (kind, self.spec.limit(kind)))
     }
 
-    /// Returns the reason to refuse something that no task allows, such as autoplay or a caption.
-    /// It lists the kinds of action that this task does allow.
+    /// Returns the error for a key that no task allows, such as starting autoplay or adding a
+    /// caption. The error lists the kinds of action that this task does allow.
     pub fn refusal_of_other_moves(&self) -> ActionNotAllowed {
         self.spec.refusal_of_other_moves()
     }
@@ -203,9 +202,9 @@ impl Task {
         // from a student's mistake may take an extra action, such as another election.
         let allowance = in_solution.count() + 1;
         let default_limit = match kind {
-            // These kinds limit themselves: there are only so many messages to deliver or drop,
-            // requests to submit, and faults to repair. Other kinds, such as elections, could be
-            // repeated forever.
+            // These kinds need no limit, because there are only so many messages to deliver or
+            // drop, requests to submit, and faults to repair. Other kinds, such as elections, could
+            // be repeated forever.
             ActionKind::Deliver
             | ActionKind::Drop
             | ActionKind::Submit

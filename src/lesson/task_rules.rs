@@ -1,5 +1,5 @@
-//! In a task, a student steers a run to a goal, using only the actions that the author allows. This
-//! module enforces those limits, and checks the author's own solution against them.
+//! Enforces the limits that an author puts on the actions in a [task](super::Task), and checks the
+//! author's own solution against those limits.
 //!
 //! Each `path` here is the task's place in the lesson's file, such as `pages[3].kind`, for errors.
 
@@ -34,7 +34,8 @@ pub enum ActionNotAllowed {
     /// that counts toward no limit.
     #[error("{0} is up, and a task restarts only nodes that have crashed")]
     RestartWithoutCrash(Machine),
-    /// The task permits only these kinds of action, each as often as its limit says, if it has one.
+    /// The action is not one of the kinds that the task permits. The list holds the permitted
+    /// kinds, each with its limit if it has one.
     #[error("this task allows {}", describe_allowed_kinds(.0))]
     KindNotAmong(Vec<(ActionKind, Option<usize>)>),
     /// This kind of action has been used as often as the task permits.
@@ -52,7 +53,7 @@ fn describe_allowed_kinds(kinds: &[(ActionKind, Option<usize>)]) -> String {
         return "no actions".to_owned();
     }
     let list = join_with_and(kinds.iter().map(|&(kind, limit)| match limit {
-        // The screen counts the deliveries already.
+        // Omit the limit on deliveries, because the screen already shows how many are left.
         Some(limit) if kind != ActionKind::Deliver => {
             format!("\"{kind}\" ({})", format_repeat_count(limit))
         }
