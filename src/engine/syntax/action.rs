@@ -25,8 +25,8 @@ use crate::engine::sim::{
 const EXPECTED_CLIENT: &str = "a client, such as `C0`";
 pub(super) const EXPECTED_LEADER: &str = "a leader, such as `L0`";
 
-/// Verbs that expand to several actions. `action_script` parses them, and this list serves only for
-/// spelling suggestions.
+/// Verbs that expand to several actions. `action_script` parses them, and this list is used only
+/// for spelling suggestions.
 const MULTI_STEP_VERBS: [&str; 2] = ["phase1", "phase2"];
 
 /// Formats `action` as one line. [`parse_action`] turns it back into `action` in the same `world`.
@@ -272,7 +272,8 @@ fn parse_acceptors(lexer: &mut Lexer<'_>) -> Result<BTreeSet<AcceptorId>, Action
     Ok(acceptors)
 }
 
-/// Parses the name of a server or a process, or `leader` for the machine of the current leader.
+/// Parses the name of a server or a process. The word `leader` stands for the [`Machine`] of the
+/// current leader.
 fn parse_server_or_process(token: &str, world: &World) -> Result<Machine, ActionError> {
     if token.eq_ignore_ascii_case("leader") {
         let message = "no leader is active or in phase 1 at this point; name one, such as `L0`";

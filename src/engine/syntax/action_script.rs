@@ -11,7 +11,8 @@ use super::message_description::WHY_LOST;
 use crate::engine::protocol::{AcceptorId, LeaderId, Message, ProcessId, Slot};
 use crate::engine::sim::{Action, Envelope, Event, Step, World};
 
-/// Stops `deliver all` in a run that never settles, such as one with dueling leaders.
+/// The number of steps after which `deliver all` fails. Some runs never settle, such as a run with
+/// dueling leaders.
 const MAX_DELIVER_ALL_STEPS: usize = 2000;
 
 /// Parses statements separated by `;` or newlines into actions that can be applied to `world` in
@@ -166,7 +167,8 @@ impl DryRun {
         Err(ActionError::new(message))
     }
 
-    /// Delivers the requests of `leader` to each acceptor that `lexer` yields, then their replies.
+    /// Reads a list of acceptors from `lexer`, and delivers the requests of `leader` to each of
+    /// them. Then delivers their replies.
     fn deliver_requests_and_replies(
         &mut self,
         phase: PhaseFilter,

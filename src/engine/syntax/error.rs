@@ -211,7 +211,7 @@ const MAX_COMPARED_CHARS: usize = 200;
 /// The shortest prefix that [`did_you_mean`] completes: `del` suggests `deliver`, but `de` doesn't.
 const MIN_PREFIX_LEN: usize = 3;
 
-/// Returns the name that the user probably meant, ignoring case.
+/// Returns the name that the user probably meant, ignoring case, or `None` if no name is similar.
 ///
 /// This is the closest name by edit distance, allowing one edit for every three typed characters
 /// (and at least one). If no name is that close, it is the first name that starts with `typed`.

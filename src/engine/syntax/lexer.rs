@@ -6,8 +6,8 @@ use super::error::{ActionError, quote_user_input};
 use crate::engine::protocol::ServerId;
 use crate::engine::sim::{Machine, World};
 
-/// Parses the name of a node (a process or a server), such as `L0` or `l0`. Server `S1` hosts `L1`
-/// and `A1`, so `S1` is also accepted if `T` is the id of a leader or an acceptor.
+/// Parses the name of a process or a server, such as `L0` or `l0`. Server `S1` hosts `L1` and `A1`,
+/// so `S1` is also accepted if `T` is the id of a leader or an acceptor.
 pub(super) fn parse_node_id<T: FromStr>(token: &str) -> Option<T> {
     let name = token.to_ascii_uppercase();
     name.parse().ok().or_else(|| {
@@ -35,8 +35,8 @@ where
 pub(super) const OPENING_BRACKETS: [char; 7] = ['(', '[', '{', '<', '⟨', '〈', '（'];
 pub(super) const CLOSING_BRACKETS: [char; 7] = [')', ']', '}', '>', '⟩', '〉', '）'];
 
-/// Splits `text` at whitespace, at brackets and quotes of any kind, and at punctuation such as `,`
-/// and `=`.
+/// Splits `text` at whitespace, at brackets of any kind, at double quotes, and at punctuation such
+/// as `,` and `=`.
 pub(super) fn split_into_words(text: &str) -> impl Iterator<Item = &str> {
     let is_separator = |char: char| {
         char.is_whitespace()

@@ -84,8 +84,8 @@ pub(super) fn parse_in_flight_envelope(
     Err(ActionError::new(message))
 }
 
-/// Returns every `(sender, receiver)` pair of processes from machine `from` to machine `to`. A
-/// machine is a single process, or a server that runs several.
+/// Returns every `(sender, receiver)` pair of processes from the [`Machine`] `from` to the machine
+/// `to`.
 fn links_between(from: Machine, to: Machine) -> impl Iterator<Item = (ProcessId, ProcessId)> {
     from.processes().flat_map(move |sender| to.processes().map(move |receiver| (sender, receiver)))
 }
@@ -117,8 +117,9 @@ fn matching_envelopes<'a>(
             return Err(ActionError::unknown_name("message", kind, kinds));
         }
     }
-    // The screen shows the initial `ballot_num` as `none`, so users may type that. In the formatted
-    // messages that are compared below, it is `0`, which would also abbreviate the ballot `0.1`.
+    // Accept `none` as a ballot, because the screen shows the initial `ballot_num` that way. The
+    // formatted messages that are compared below write it as `0`. But `0` also abbreviates the
+    // ballot `0.1`, so messages that do have a ballot must be filtered out.
     let mut wants_no_ballot = false;
     if let Some(ballot) = typed.get_mut(1).filter(|field| *field == "none") {
         *ballot = BallotNum(None).to_string();

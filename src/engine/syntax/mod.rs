@@ -32,7 +32,7 @@ pub use reach::parse_reach;
 pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
 pub use scenario::{Branch, Caption, RunPosition, Scenario, TimedLine};
 
-// Public only for the application and its tests.
+// These types are public only for the application and its tests.
 #[doc(hidden)]
 pub use scenario::{Autosave, SavedExperiment, SavedFrame};
 

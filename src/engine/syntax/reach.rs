@@ -89,8 +89,9 @@ fn reject_likely_typos(votes: &LastVotes<Ballot>, state: &State) -> Result<(), A
     let has_votes = state.history().last_voted_slot().is_some();
     let mut context = state.world.context().clone();
     for &(ballot, name) in votes.values().flatten() {
-        // Ballot 1.5 in a cluster without L5 makes the checker switch to a fresh start with more
-        // leaders. Reject it if that would silently discard votes already cast in this run.
+        // Reject a ballot whose leader doesn't exist, such as 1.5 without L5, if this run has
+        // votes. For such a ballot, the checker would switch to a fresh start with more leaders,
+        // and silently discard those votes.
         if has_votes {
             state.world.check_exists(ballot.leader).map_err(ActionError::new)?;
         }
@@ -219,7 +220,8 @@ fn parse_token_trees(text: &str) -> Result<Vec<TokenTree<'_>>, ActionError> {
 }
 
 fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<WrittenBallot>, ActionError> {
-    // An acceptor must follow each `;`. Otherwise `A0 1; heal` would be read as a vote for "heal".
+    // Require an acceptor at the start and after each `;`. Otherwise `A0 1; heal` would be read as
+    // a vote for "heal".
     let mut first_words =
         text.split(';').filter_map(|statement| words_without_fillers(statement).next());
     if let Some(word) = first_words.find(|word| !is_acceptor(word)) {

@@ -15,7 +15,7 @@ use super::error::{
 };
 use crate::engine::sim::Predicate;
 
-/// The error for a backslash that the author of a file meant literally, as in a formula.
+/// The error for a backslash that the author of a file probably meant literally, as in a formula.
 pub(crate) const BACKSLASH_ADVICE: &str = "a backslash starts an escape sequence here; to keep \
     backslashes as they are, put the text between r#\" and \"#, as in r#\"the set `A \\ B`\"#; for \
     a line break, start a new line instead of typing `\\n`; TeX math is not typeset, so write a \
@@ -83,7 +83,7 @@ pub(crate) fn parse_ron_with_hints<T: DeserializeOwned>(
     })
 }
 
-/// Rewords an `error` in `text` for an author who doesn't know RON.
+/// Returns the position of `error` in `text`, and a message for an author who doesn't know RON.
 fn describe_error(
     text: &str,
     error: SpannedError,
@@ -194,6 +194,7 @@ fn describe_unknown_field(
 }
 
 /// Returns the position and the message for `error` if a quotation mark or a backslash caused it.
+/// Returns `None` for any other error.
 fn describe_mistake_in_string(text: &str, error: &SpannedError) -> Option<(TextPosition, String)> {
     let read = text_read_before(text, error);
     let (offset, message) = match error.code {
@@ -221,8 +222,9 @@ fn describe_mistake_in_string(text: &str, error: &SpannedError) -> Option<(TextP
     Some((TextPosition::from_byte_offset(text, offset), message.to_owned()))
 }
 
-/// Returns `true` if `rest_of_line`, which follows the end of a string, looks like more text. It
-/// returns `false` for the next field or element, which only lacks a comma before it.
+/// Returns `true` if `rest_of_line`, which follows the end of a string, looks like more of the same
+/// text. Returns `false` if it looks like the next field or list element, in which case only a
+/// comma is missing.
 fn continues_string(rest_of_line: &str) -> bool {
     let Some(word) = rest_of_line.split_whitespace().next() else {
         return false;
@@ -290,7 +292,7 @@ impl<'de> Deserialize<'de> for FormatVersion {
     }
 }
 
-// Locates errors that are found after a file has been parsed.
+// The following types locate errors that are found after a file has been parsed.
 //
 // A deserialized value has no line or column, so a `FieldError` identifies it by a `FieldPath`.
 // When the position is needed, the file is parsed again up to that value.

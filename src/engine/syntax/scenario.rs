@@ -53,15 +53,15 @@ pub struct Scenario {
     /// The step that was on screen when the run was saved.
     #[serde(rename = "at", default, skip_serializing_if = "is_default")]
     pub saved_position: Option<RunPosition>,
-    /// The first step of the intervention that was undone last, if it is ahead of the saved
-    /// position. A replay bypasses it.
+    /// The first step of the [intervention](Self::interventions) that was undone last, if that step
+    /// is ahead of the saved position. A replay of the run skips this intervention.
     #[serde(default, skip_serializing_if = "is_default")]
     pub undone_step: Option<u32>,
     /// The settings of the virtual clock at the saved position, such as `delay=100`. An empty list
     /// turns the clock off. With `None`, timestamps in the actions decide whether the clock is on.
     #[serde(default, skip_serializing_if = "is_default")]
     pub timing: Option<Vec<String>>,
-    /// Present in a run that was saved automatically.
+    /// Additional data that is present only if the run was saved automatically.
     #[serde(default, skip_serializing_if = "is_default")]
     #[doc(hidden)]
     pub autosave: Option<Box<Autosave>>,
@@ -76,13 +76,15 @@ pub struct Scenario {
     /// The runs that fork from the main run or from one another.
     #[serde(default, skip_serializing_if = "is_default")]
     pub branches: Vec<Branch>,
-    /// Where each *intervention* begins. An intervention is something that the user did to the run,
-    /// such as a crash, and may span several steps.
+    /// The first step of each *intervention*, which is the file format's name for an
+    /// [undo group](crate::engine::timeline::RunTree). An intervention is a change that the user
+    /// made to the run, such as a crash, and may span several steps.
     #[serde(default, skip_serializing_if = "is_default")]
     pub interventions: Vec<RunPosition>,
 }
 
-/// What an automatic save adds: a summary for the list of saved runs, and state to resume from.
+/// The data that an automatic save adds to a scenario: a summary for the list of saved runs, and
+/// the state that is needed to resume the run.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Autosave {
@@ -93,16 +95,18 @@ pub struct Autosave {
     /// The number of steps in all branches.
     pub steps: usize,
     /// Whether [`Scenario::names`] skips a name. For example, replaying a run in a smaller cluster
-    /// may drop command B, which leaves A and C. A new run from this one discards the names.
+    /// may drop command B, which leaves A and C. If the user starts a new run from such a run, the
+    /// names are discarded.
     #[serde(skip_serializing_if = "is_default")]
     pub has_gap_in_command_names: bool,
-    /// Where the run was forked from, or `None` if it began in the sandbox, the mode for free play.
+    /// The origin of the run if it was forked, for example from a page of a lesson. This is `None`
+    /// if the run began in the sandbox.
     #[serde(skip_serializing_if = "is_default")]
     pub experiment: Option<SavedExperiment>,
 }
 
-/// Where an experiment began, and the parts of the cluster that it shows. An experiment is a run
-/// that was forked for the user to play with, for example from a lesson's page.
+/// The origin of a run that was forked for the user to experiment with, and the parts of the
+/// cluster that the run shows.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedExperiment {
@@ -115,7 +119,7 @@ pub struct SavedExperiment {
     pub shows: Vec<String>,
     /// The names of the hidden kinds of message, as in a lesson's `hides`.
     pub hides: Vec<String>,
-    /// The frame of a lesson on which the experiment began, if any.
+    /// The point in a lesson at which the experiment began, if it began in a lesson.
     #[serde(default, skip_serializing_if = "is_default")]
     pub origin: Option<SavedFrame>,
     /// The text of the model checker's verdict, if the run demonstrates that a state is reachable.
@@ -123,7 +127,7 @@ pub struct SavedExperiment {
     pub verdict: Option<String>,
 }
 
-/// Identifies a frame: what a lesson shows between two key presses.
+/// Identifies the point in a lesson at which an experiment began.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedFrame {
@@ -131,7 +135,7 @@ pub struct SavedFrame {
     pub lesson: String,
     /// The title of the page.
     pub page: String,
-    /// The number of the step that the frame shows.
+    /// The number of the step that the page showed at that point.
     pub step: u32,
     /// The step of the saved run at which the page begins. It is saved because a replay in another
     /// cluster can renumber the steps.
