@@ -68,7 +68,7 @@ impl VerdictWriter<'_> {
 
     fn bug_clause(&self) -> &'static str {
         if self.start.world.context().options.has_bug_or_unsafe_storage() {
-            ", with a rule off"
+            ", with a rule turned off"
         } else {
             ""
         }
@@ -91,8 +91,8 @@ impl VerdictWriter<'_> {
         let chosen =
             end.chosen_commands_in_slot(slot).map(|(command, _)| command.name()).collect_vec();
         let quorum = end.quorum_for_slot(slot);
-        if let Some(reason) = self.why_nothing_is_chosen(wanted, quorum) {
-            return format!("Nothing is chosen, because {reason}.");
+        if let Some(explanation) = self.why_nothing_is_chosen(wanted, quorum) {
+            return explanation;
         }
         let commands = match (&chosen[..], wanted.vote_shared_by(quorum, slot)) {
             ([only], Some(vote)) if *only == vote.command.name() => {
@@ -110,7 +110,9 @@ impl VerdictWriter<'_> {
             ([only], _) => only.as_str(),
             ([], _) => "nothing",
         };
-        format!("This run chooses {commands}, but highest votes alone may not show what is chosen.")
+        format!(
+            "This run chooses {commands}, but the highest votes don't always show what is chosen."
+        )
     }
 
     /// Returns why no run that ends in the `wanted` votes has chosen a command, if they prove that.
@@ -135,19 +137,19 @@ impl VerdictWriter<'_> {
         };
         let noun = if quorum.needs_bare_majority() { "majority" } else { "phase 2 quorum" };
         if !may_have_quorum_above(None) {
-            return Some(format!("no {noun} has voted"));
+            return Some(format!("Nothing is chosen, because no {noun} has voted."));
         }
         let votes = wanted.by_acceptor.values().flatten();
-        let &(_, latest) = votes.clone().max()?;
-        let &(ballot, rival) =
-            votes.filter(|(_, command)| command.name() != latest.name()).max()?;
+        let &(latest_ballot, latest) = votes.clone().max()?;
+        let &(ballot, _) = votes.filter(|(_, command)| command.name() != latest.name()).max()?;
         if !self.start.world.context().quorums_intersect() || may_have_quorum_above(Some(ballot)) {
             return None;
         }
+        let [lower, higher] = [ballot, latest_ballot].map(|ballot| self.ballot_text(ballot));
         Some(format!(
-            "no {noun} has voted above ballot {}, and a command chosen up to that ballot would \
-             have ruled out {rival} or {latest}",
-            self.ballot_text(ballot)
+            "Nothing is chosen. No {noun} has voted above ballot {lower}. If a command were chosen \
+             in ballot {lower} or below, ballots {lower} and {higher} couldn't propose \
+             different commands."
         ))
     }
 
@@ -222,7 +224,7 @@ impl VerdictWriter<'_> {
         }
         clauses.push(match origin.highest_reported_ballot {
             Some(reported) => {
-                format!("must propose {command} (from {})", self.ballot_text(reported))
+                format!("must propose {command} (from ballot {})", self.ballot_text(reported))
             }
             None => format!("proposes {command}"),
         });
@@ -359,9 +361,10 @@ impl VerdictWriter<'_> {
         let reason = if is_plain_paxos(self.start) {
             "There are too many states to try them all."
         } else if self.start.world.context().options.has_bug_or_unsafe_storage() {
-            "While a rule is off, the search often misses runs, so the state may still be reachable."
+            "While a rule is turned off, the search often misses runs, so the state may still be \
+             reachable."
         } else {
-            "It can cover every run only in correct Paxos, without a wiped disk, garbage \
+            "The search can try every run only in correct Paxos, without a wiped disk, garbage \
              collection or reconfiguration."
         };
         format!("Inconclusive. A search of {states} found no such run. {reason}")
@@ -376,7 +379,8 @@ impl VerdictWriter<'_> {
                 format!("{command} is already chosen for slot {slot}, and that is final.")
             }
             Reason::AlreadyPerformed(command) => format!(
-                "Every replica has performed {command}, and answers a repeated request from its results."
+                "Every replica has performed {command}, and will resend the result instead of \
+                 proposing it again."
             ),
             Reason::StandbyAcceptor(acceptor) => {
                 format!("{acceptor} is a standby, so it has no vote in the first slot.")

@@ -133,8 +133,8 @@ fn with_usage_example(error: &ActionError, world: &World) -> ActionError {
     let votes = ["1 v1", "5 v2"].into_iter().chain(std::iter::repeat("none"));
     let example = comma_separated(acceptors.zip(votes).map(|(id, vote)| format!("{id} {vote}")));
     ActionError::new(format!(
-        "{error}. List each acceptor with the ballot and the command that it accepted last. \
-         Promises can't be asked about. Example: reach {example}"
+        "{error}. List each acceptor with the ballot and the command that it accepted last. You \
+         can't ask about promises. Example: reach {example}"
     ))
 }
 
@@ -241,7 +241,7 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<WrittenBallot>,
         let vote = parse_vote(&fields.collect_vec(), first_slot)?;
         if votes.insert(acceptor, vote).is_some() {
             return Err(ActionError::new(format!(
-                "{acceptor} is listed twice. Give only its highest pvalue, or first play its \
+                "{acceptor} is listed twice. Give only its highest pvalue, or first set up its \
                  earlier votes with `propose`, `elect`, `phase1` and `phase2`"
             )));
         }
@@ -336,9 +336,9 @@ fn check_acceptors_exist(
     }));
     let needed = votes.len();
     let advice = if needed > world.cluster().acceptors().count() {
-        format!("Choose {needed} acceptors in the options, and ask")
+        format!("Set the number of acceptors to {needed} in the options, and then try")
     } else {
-        "If you count from 1, ask".to_owned()
+        "Acceptors are numbered from 0, so try".to_owned()
     };
     Err(ActionError::new(format!("{cause}. {advice}: reach {corrected}")))
 }

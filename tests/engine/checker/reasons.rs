@@ -733,7 +733,7 @@ impl Case {
             && !self.start.monitor.has_deviated_from_correct_paxos();
         let (kind, expected) = match &chosen[..] {
             [] if has_too_few_voters => ("too few voters", "Nothing is chosen".to_owned()),
-            [] if sentence.contains("ruled out") => ("ruled out", "Nothing is chosen".to_owned()),
+            [] if sentence.contains("were chosen") => ("ruled out", "Nothing is chosen".to_owned()),
             [] => ("nothing", "This run chooses nothing, but".to_owned()),
             [only] if is_shared => ("shared", format!("{only} is chosen, because")),
             [only] => ("overwritten", format!("This run chooses {only}, but")),

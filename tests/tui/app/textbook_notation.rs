@@ -67,7 +67,7 @@ fn verdict_on_integer_ballots_depends_on_neither_the_current_run_nor_the_command
     ];
     for question in questions {
         let expected = notice_after(&mut sandbox(), &format!("reach {question}"));
-        assert!(expected.contains("from a fresh start"), "{expected}");
+        assert!(expected.contains("for a fresh start"), "{expected}");
         assert_eq!(expected.contains("L0"), expected.starts_with("Yes"));
         for actions in [
             "partition L1 | A2",
@@ -90,7 +90,7 @@ fn verdict_on_integer_ballots_depends_on_neither_the_current_run_nor_the_command
 fn verdict_from_a_fresh_start_says_that_it_ignores_the_votes_on_screen() {
     let mut tui = sandbox_after("propose L0 1 x; elect L0; deliver all");
     let verdict = notice_after(&mut tui, "reach A0 1 y");
-    assert!(verdict.starts_with("Yes") && verdict.contains("ignores the votes on screen"));
+    assert!(verdict.starts_with("Yes") && verdict.contains("ignores the votes cast so far"));
     assert!(notice_after(tui.press("q"), "reach A0 1.0 y").starts_with("No. x is chosen"));
 }
 
@@ -221,7 +221,7 @@ fn question_may_have_multiples_of_ten_dashes_and_capitals() {
 #[test]
 fn question_about_promises_is_refused_with_the_reason() {
     let error = notice_after(&mut sandbox(), "reach A0 promised 2 accepted (1, v)");
-    assert!(error.contains("Promises can't be asked about"), "{error}");
+    assert!(error.contains("You can't ask about promises"), "{error}");
 }
 
 #[test]

@@ -93,7 +93,8 @@ impl CommandLine {
                 "Submit a command: put KEY VALUE, get KEY or append KEY VALUE. Type your own, or press <kbd>Enter</kbd> to take the suggestion."
             }
             LinePurpose::Reach(_) => {
-                "Type reach, then each acceptor with the ballot and command of its highest pvalue for the first slot, or with none. Whole-number ballots ask about a fresh start."
+                "Type reach, then each acceptor and its highest vote in the first slot: a ballot \
+                 and a command, or none. For a fresh start, use whole-number ballots."
             }
             LinePurpose::Caption(_) => {
                 "Type or edit the caption of this step. An empty line removes it."

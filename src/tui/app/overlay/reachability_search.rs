@@ -122,15 +122,17 @@ impl ReachabilitySearch {
             " and quorums"
         };
         let mut note =
-            format!(" This is from a fresh start, with this cluster's acceptors{quorums}.");
+            format!(" This answer is for a fresh start, with the same acceptors{quorums}.");
         let has_whole_number_ballots = reach_question.numbering.is_some();
         if !has_whole_number_ballots {
             let last_leader = self.run.world().cluster().leaders - 1;
-            note += &format!(" It adds leaders, because the question names L{last_leader}.");
+            note += &format!(
+                " The cluster has extra leaders, because the question names L{last_leader}."
+            );
         }
         if self.screen_has_votes {
-            note += " It ignores the votes on screen.";
-            note += " A question with dotted ballots, such as 1.0, asks about this run.";
+            note += " It ignores the votes cast so far.";
+            note += " To include them, use dotted ballots, such as 1.0.";
         } else if has_whole_number_ballots && matches!(verdict, Verdict::Inconclusive(_)) {
             note += " With dotted ballots, such as 1.0 and 2.1, you can pick the leaders yourself.";
         }
