@@ -200,7 +200,7 @@ fn page_with_a_violation_names_the_invariant() {
     let run = r#"(format: 1, options: (bugs: [scout_quorum1]),
         actions: ["elect L0", "deliver L0>A0", "deliver A0>L0"])"#;
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), run));
-    Tui::lesson(&lesson).shows("needs a quorum of 2");
+    Tui::lesson(&lesson).shows("needs 2 acceptors at ballot");
 }
 
 #[test]

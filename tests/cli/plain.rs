@@ -90,7 +90,10 @@ fn forgotten_promise_is_announced_before_its_effect_on_the_leader() {
     let lines = "option bugs +forget_ballot\nelect L1; phase1 L1 A1 A2\nrestart A1\n";
     assert_in_order(
         &run_plain(&["sandbox"], lines),
-        &["The ballot_num of A1 has dropped", "needs a quorum of 2 at or above it, and has 1."],
+        &[
+            "The ballot_num of A1 has dropped",
+            "needs 2 acceptors at ballot 0.1 or higher, but has 1.",
+        ],
     );
 }
 

@@ -107,7 +107,7 @@ fn partition_label(partition: &Partition) -> String {
         (&partition.two_way_cuts()[..], &partition.one_way_cuts()[..])
     {
         let (senders, receivers) = (join_with_and(senders), join_with_and(receivers));
-        return format!("The links from {senders} to {receivers} are cut, but not the way back");
+        return format!("The links from {senders} to {receivers} are cut in one direction");
     }
     let [larger, smaller] = &partition.groups_by_size()[..] else {
         return format!("The network is partitioned: {partition}");

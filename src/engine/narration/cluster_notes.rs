@@ -183,7 +183,7 @@ pub(crate) fn lagging_replica_note(world: &World) -> Option<String> {
         .filter(|replica| !replica.awaits_decision())
         .find(|replica| is_reachable_and_idle(replica.id.into()))?;
     Some(format!(
-        "{} has missed slot {}'s decision. A later decision will reveal that.",
+        "{} missed slot {}'s decision, and will notice when a later one arrives.",
         lagging.id, lagging.slot_out
     ))
 }

@@ -180,9 +180,7 @@ fn recovered_state_clause(view: &ViewOptions, step: &Step, machine: Machine) -> 
             " with an empty disk".to_owned()
         }
         _ if view.hides_enabled_bug(context) => String::new(),
-        _ if resets_diskless_replica(step) => {
-            " with an empty log, which it can learn again".to_owned()
-        }
+        _ if resets_diskless_replica(step) => " with an empty log, which it can rebuild".to_owned(),
         _ if !lost.is_empty() => ", but has lost state that was not on disk".to_owned(),
         Machine::Process(ProcessId::Leader(_)) => {
             format!("{connector} recovers its ballot_num from disk")

@@ -171,7 +171,7 @@ impl LogCell {
         match self {
             Self::Proposed(_) => Some("proposed"),
             Self::Decided(_) => Some("behind a gap"),
-            Self::ToPerformAgain(_) => Some("to repeat"),
+            Self::ToPerformAgain(_) => Some("to perform again"),
             Self::Skipped(_) => Some("skipped"),
             Self::Empty | Self::Performed(_) => None,
         }

@@ -38,7 +38,7 @@ fn first_loss_note<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>)
     }
     let (world, kind) = (&last.after.world, message.kind());
     let loss = if world.is_up(*to) {
-        format!("A cut link loses this {kind}.")
+        format!("This {kind} is lost on a cut link.")
     } else {
         format!("{to} is down, so this {kind} is lost.")
     };

@@ -76,7 +76,7 @@ fn describe_blocker(world: &World, blocker: &NewCommandBlocker) -> String {
         NewCommandBlocker::LivenessRuleDisabled => {
             "A rule that progress depends on is turned off.".to_owned()
         }
-        NewCommandBlocker::NoLeader => "Only a leader can get a command decided.".to_owned(),
+        NewCommandBlocker::NoLeader => "Nothing can be decided without a leader.".to_owned(),
         NewCommandBlocker::NoQuorum(leader, phase, quorum) => {
             describe_missing_quorum(world, leader, phase, quorum)
         }
@@ -87,7 +87,7 @@ fn describe_blocker(world: &World, blocker: &NewCommandBlocker) -> String {
             needs(replica.into(), "a client", cluster.clients().map_into().collect())
         }
         NewCommandBlocker::ReplicaBehind(replica) => {
-            format!("{replica} has missed old decisions, and reaches no replica that has them.")
+            format!("{replica} missed old decisions, and can't reach a replica that has them.")
         }
         NewCommandBlocker::CommanderExited(leader, slot) => {
             format!("{leader}'s commander has given up on slot {slot}, and the log can't skip it.")

@@ -45,9 +45,9 @@ impl MessageKind {
                 "With garbage collection, a replica tells a leader its new slot_out: `progress(2)`."
             }
             Self::Collect => {
-                "An active leader tells an acceptor to discard the slots below this one, which a \
-                 majority of the replicas has reached: `collect(2)`. From then on, the acceptor's \
-                 promises include it: `p1b(0.1, [], gc 2)`."
+                "An active leader tells an acceptor to discard all slots below a given one: \
+                 `collect(2)`. A majority of the replicas has performed those slots. From then on, \
+                 the acceptor's promises include that slot number: `p1b(0.1, [], gc 2)`."
             }
         }
     }

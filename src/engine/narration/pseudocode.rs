@@ -73,7 +73,7 @@ static STABLE_STORAGE: Listing = Listing {
 // The client's retransmission timer, which section 3 of the paper describes without pseudocode.
 listing!(
     CLIENT_TIMER,
-    Some("Client timer (only in prose in the paper)"),
+    Some("Client timer (the paper describes it in prose)"),
     ON_CLIENT_TIMER = header("client, when its timer fires:"),
     RESEND_REQUEST = line("  for c without a response: resend request(c)"),
     ON_PERFORMED_REQUEST = header("replica, on request(c) that it has performed:"),

@@ -6,7 +6,7 @@ use crate::engine::protocol::{CommandId, Phase, ReplicaId, Slot};
 use crate::engine::sim::{
     CommandConflict, ConflictKind, Detail, Invariant, State, Violation, World,
 };
-use crate::engine::wording::{comma_separated, join_with_and};
+use crate::engine::wording::{comma_separated, format_count, join_with_and};
 
 /// The verdict on a run's invariants.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -169,9 +169,10 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             format!("{acceptor} says that it accepted {}, but it never did.", pvalue_text(pvalue))
         }
         Violation::ActiveWithoutQuorum { leader, ballot, promises, needed } => {
+            let acceptors = format_count(needed, "acceptor", "acceptors");
             format!(
-                "{leader} is active, but ballot {ballot} needs a quorum of {needed} at or above it, \
-                 and has {promises}."
+                "To be active, {leader} needs {acceptors} at ballot {ballot} or higher, \
+                 but has {promises}."
             )
         }
         Violation::BallotDecreased { leader, from, to } => {

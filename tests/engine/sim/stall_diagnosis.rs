@@ -34,7 +34,7 @@ fn reason_names_the_waiter_and_the_fault() {
     for (fault, expected) in [
         ("crash A0", String::new()),
         ("crash A0; crash A1", "L1 needs 2 acceptors, but A0 and A1 are down.".to_owned()),
-        ("crash L0; crash L1", "Only a leader can get a command decided.".to_owned()),
+        ("crash L0; crash L1", "Nothing can be decided without a leader.".to_owned()),
         ("crash R0", "L1 needs a replica, but R0 is down.".to_owned()),
         ("partition R0 > C0", "R0 needs a client, but its messages can't reach C0.".to_owned()),
         (
@@ -75,7 +75,7 @@ fn replica_that_needs_a_retired_configuration_is_not_said_to_be_done() {
                   crash R0; crash A0; crash A1; restart L0; restart R1; submit C0 B";
     assert_eq!(
         stall_reason("cluster: (standby: 3), options: (window: 2)", script),
-        "R1 has missed old decisions, and reaches no replica that has them."
+        "R1 missed old decisions, and can't reach a replica that has them."
     );
 }
 
@@ -85,7 +85,7 @@ fn replica_that_missed_a_collected_slot_needs_its_peers() {
                   crash R0; crash R1; restart R2; put k b";
     assert_eq!(
         stall_reason("cluster: (replicas: 3), options: (garbage_collection: true)", script),
-        "R2 has missed old decisions, and reaches no replica that has them."
+        "R2 missed old decisions, and can't reach a replica that has them."
     );
 }
 

@@ -196,7 +196,7 @@ fn end_of_an_experiment_names_a_replica_that_is_cut_off_from_the_decision() {
 #[test]
 fn finished_experiment_names_the_replica_that_lacks_a_decision() {
     let mut tui = slide(37, 1);
-    tui.press("d 3 > >").shows("R2 has missed slot 1's decision").does_not_show("Nothing is left");
+    tui.press("d 3 > >").shows("R2 missed slot 1's decision").does_not_show("Nothing is left");
 }
 
 #[test]

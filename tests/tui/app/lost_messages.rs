@@ -77,7 +77,7 @@ fn minority_catches_up_by_retransmission_after_the_heal() {
 #[test]
 fn screen_points_out_a_replica_that_has_unknowingly_missed_a_decision() {
     let mut tui = sandbox_after("elect L0; crash R1; put k a; deliver all; restart R1; wait");
-    tui.shows("R1 has missed slot 1's decision.");
+    tui.shows("R1 missed slot 1's decision, and will notice");
 
     // No note appears if R1 is still cut off, since a later command can't reveal the gap to it, or
     // if its decision is only held and will still arrive.
@@ -85,7 +85,7 @@ fn screen_points_out_a_replica_that_has_unknowingly_missed_a_decision() {
         "partition R1; put k a; deliver all; wait",
         "propose L0 1 put k a; phase2 L0 A0 A1; crash R1; deliver all; partition R1; restart R1; wait",
     ] {
-        sandbox_after(&format!("elect L0; deliver all; {actions}")).does_not_show("has missed");
+        sandbox_after(&format!("elect L0; deliver all; {actions}")).does_not_show("missed slot");
     }
 }
 
@@ -123,7 +123,7 @@ fn replica_that_restarts_without_any_state_is_not_reported_as_incorrect() {
     let actions = options.concat() + "elect L0; put k a; deliver all; restart R1";
     sandbox_after(&actions).shows("with an empty log").does_not_show("In correct Paxos");
     sandbox_after(&format!("option garbage_collection true; {actions}"))
-        .does_not_show("learn again");
+        .does_not_show("can rebuild");
 }
 
 #[test]
@@ -144,7 +144,7 @@ fn note_on_the_first_loss_mentions_held_messages_only_if_there_are_some() {
 
     let mut tui = Tui::of(paxoscope::tui::app::Session::default_sandbox());
     tui.apply("elect L0; partition L0 | A2; resend L0");
-    tui.shows("A cut link loses this p1a. Older messages to A2 are held.");
+    tui.shows("This p1a is lost on a cut link. Older messages to A2 are held.");
 }
 
 #[test]
@@ -200,5 +200,5 @@ fn replica_that_has_lost_only_its_slot_out_is_not_said_to_lack_a_decision() {
     let mut tui = sandbox_after("elect L0; put k a; deliver all");
     tui.enter(":", "option stable -replica.slot_out; restart R0");
     assert_eq!(tui.world().replicas()[0].state.slot_out.0, 1);
-    tui.does_not_show("has missed");
+    tui.does_not_show("missed slot");
 }

@@ -162,7 +162,7 @@ impl AcceptorStepNarrator<'_> {
 // `to b` is the ballot of the request that a reply answers. The paper's replies don't include it.
 listing!(
     LISTING,
-    Some("Acceptor (we add `to b`, and draw it only in a rejection)"),
+    Some("Acceptor (we add `to b`, which is shown only in rejections)"),
     ON_P1A = header("on p1a(b):"),
     P1A_CHECK = line("  if b > ballot_num: ballot_num := b"),
     SEND_P1B = line("  send p1b(ballot_num, accepted, to b)"),

@@ -97,7 +97,7 @@ impl<'a> LeaderStepNarrator<'a> {
                 self.describe_pong(ballot.leader)
             }
             LeaderBranch::PongReceived { ballot, .. } => {
-                self.describe_ignored_reply(&format!("it is not waiting on ballot {ballot}"))
+                self.describe_ignored_reply(&format!("it is not monitoring ballot {ballot}"))
             }
         })
     }
@@ -264,7 +264,9 @@ impl<'a> LeaderStepNarrator<'a> {
     fn describe_ignored_ping(self) -> StepDescription {
         let id = self.id;
         StepDescription {
-            text: format!("{id} ignores the ping because it is not active, scouting or preempted."),
+            text: format!(
+                "{id} is idle (not active, scouting or preempted), so it ignores the ping."
+            ),
             summary: format!("{id} ignores a ping"),
         }
     }
@@ -341,7 +343,7 @@ impl LeaderStepNarrator<'_> {
         let members = self.acceptor_names(configuration);
         StepDescription {
             text: format!(
-                "{id} is active. For the other slots, it sends p1a({ballot}) to {members}."
+                "{id} is active and sends p1a({ballot}) to another configuration: {members}."
             ),
             summary: format!("{id} becomes active"),
         }

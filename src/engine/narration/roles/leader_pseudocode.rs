@@ -7,7 +7,7 @@ use crate::engine::wording::comma_separated;
 
 listing!(
     LISTING,
-    Some("Leader (ping and pong are prose in the paper; we add learn)"),
+    Some("Leader (the paper has no code for ping, pong or learn)"),
     START_ELECTION = header("to start an election:"),
     NEXT_BALLOT = line("  active := false; ballot_num := above any seen"),
     START_SCOUT = line("  start scout: send p1a(ballot_num) to all"),
