@@ -110,13 +110,13 @@ bugs! {
     PromiseForgets in Acceptors {
         title: "A promise erases the votes",
         help: "An acceptor discards its pvalues when it adopts a ballot.",
-        rule: "adopting a ballot keeps the accepted pvalues",
+        rule: "an acceptor keeps its pvalues when it adopts a ballot",
         violates: [AcceptedIsKept],
         counterexample: "promise_forgets.ron",
     }
     RestampVotes in Acceptors {
         title: "A promise makes votes look new",
-        help: "An acceptor's stored pvalues take on each ballot that it adopts.",
+        help: "An acceptor relabels its pvalues with each ballot that it adopts.",
         rule: "a vote keeps the ballot in which it was cast",
         violates: [AcceptedIsKept, PromiseReportsVotes],
         counterexample: "restamp_votes.ron",
@@ -137,7 +137,7 @@ bugs! {
     }
     HalfQuorum in Quorums {
         title: "Half counts as a majority",
-        help: "With an even number of acceptors, half count as a majority.",
+        help: "With an even number of acceptors, half of them count as a majority.",
         rule: "a majority is more than half",
         violates: [LeaderHasMajority],
         counterexample: "half_quorum.ron",
@@ -172,7 +172,7 @@ bugs! {
     }
     NewestLog in Leaders {
         title: "The newest log wins every slot",
-        help: "A new leader takes every slot from the acceptor with the newest pvalue.",
+        help: "A new leader uses only the report of the acceptor with the newest vote.",
         rule: "pmax is taken separately for each slot",
         violates: [LeadersKeepChosen, ProposalsAreSafe],
         counterexample: "newest_log.ron",
@@ -187,7 +187,7 @@ bugs! {
     AcceptLower in Acceptors {
         title: "A lower ballot gets a vote",
         help: "An acceptor accepts pvalues from lower ballots.",
-        rule: "an acceptor never accepts below its promise",
+        rule: "an acceptor never votes below the ballot that it promised",
         violates: [AcceptsOnlyPromised],
         counterexample: "accept_lower.ron",
     }
@@ -246,14 +246,14 @@ bugs! {
     }
     StaleP1b in Quorums {
         title: "An old p1b counts as a promise",
-        help: "A scout counts replies to earlier scouts.",
+        help: "A scout counts replies meant for earlier scouts.",
         rule: "a scout counts only replies to its own p1a",
         violates: [LeadersKeepChosen],
         counterexample: "stale_p1b.ron",
     }
     StaleP2b in Quorums {
         title: "An old p2b counts as a vote",
-        help: "A commander counts replies to earlier commanders.",
+        help: "A commander counts replies meant for earlier commanders.",
         rule: "a commander counts only replies to its own p2a",
         violates: [DecidedIsChosen],
         counterexample: "stale_p2b.ron",
@@ -288,7 +288,7 @@ bugs! {
     }
     OldQuorumSize in Reconfiguration {
         title: "The old quorum size is kept",
-        help: "After a reconfiguration, a leader still uses the first quorum size.",
+        help: "After a reconfiguration, a leader still uses the original quorum size.",
         rule: "a majority is counted within the slot's own configuration",
         violates: [LeaderHasMajority, DecidedIsChosen],
         counterexample: "old_quorum_size.ron",

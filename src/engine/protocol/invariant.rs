@@ -46,17 +46,17 @@ invariants! {
     BallotNeverDecreases "A1" "ballot_never_decreases"
         "an acceptor's ballot_num never decreases",
     AcceptsOnlyPromised "A2" "accepts_only_promised"
-        "an acceptor accepts only in its current ballot_num",
+        "an acceptor votes only in its current ballot",
     AcceptedIsKept "A3" "accepted_is_kept"
         "an acceptor keeps each vote, unless it is superseded or collected",
     OneCommandPerBallot "A4" "one_command_per_ballot"
         "in one ballot all acceptors accept the same command for a slot",
     ChosenStaysChosen "A5" "chosen_stays_chosen"
-        "above a chosen command's ballot only that command is accepted",
+        "if a command is chosen, no other is accepted in a higher ballot",
     OneCommander "C1" "one_commander"
         "at most one commander is ever started for a ballot and slot",
     LeadersKeepChosen "C2" "leaders_keep_chosen"
-        "above a chosen command's ballot leaders propose only that command",
+        "if a command is chosen, no other is proposed in a higher ballot",
     DecidedIsChosen "D1" "decided_is_chosen"
         "a decided command was chosen by a quorum",
     OneCommandChosen "D2" "one_command_chosen"
@@ -64,13 +64,13 @@ invariants! {
     DecidedWasRequested "D3" "decided_was_requested"
         "only requested commands are decided",
     PromiseReportsVotes "D4" "promise_reports_votes"
-        "a p1b reports every vote from its gc_slot on, and the promise is kept",
+        "a p1b reports all uncollected votes, and its promise is never broken",
     ReportedVotesAreReal "D5" "reported_votes_are_real"
         "a p2b reports a vote only if its acceptor accepted the pvalue",
     LeaderHasMajority "D6" "leader_has_majority"
-        "a quorum of acceptors is at or above an active leader's ballot",
+        "an active leader has a quorum of acceptors at its ballot or higher",
     BallotsUsedOnce "D7" "ballots_used_once"
-        "a leader's ballots are its own, grow, and are used once",
+        "a leader uses only its own ballots, in increasing order, each once",
     NoBallotAhead "D8" "no_ballot_ahead"
         "scout and commander ballots never exceed their leader's ballot",
     ProposalsAreSafe "D9" "proposals_are_safe"
