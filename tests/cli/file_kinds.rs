@@ -202,5 +202,5 @@ fn timetable_for_a_huge_cluster_is_refused_once_its_run_is_full() {
     let huge = r#"(format: 1, timetable: ["at 0s with delay=1 service=0 disk=0", "at 3600s"],
         cluster: (acceptors: 99, leaders: 99, replicas: 99, clients: 99))"#;
     fs::write(dir.path().join("x.ron"), huge).unwrap();
-    assert_refused(&dir, "check x.ron", "at 0.0 s: this run is full");
+    assert_refused(&dir, "check x.ron", "at 0.0 s: this run has reached its size limit");
 }

@@ -244,7 +244,7 @@ fn oversized_run_is_refused_in_one_line() {
     let result = paxoscope(dir.path(), &["export".as_ref(), file.as_os_str()], b"");
     assert_eq!(result.code, Some(2), "{}", result.err);
     assert!(result.out.is_empty(), "a failed export writes nothing");
-    assert!(result.err.contains("this run is full"), "{}", result.err);
+    assert!(result.err.contains("this run has reached its size limit"), "{}", result.err);
     assert_eq!(result.err.lines().count(), 1, "{}", result.err);
 }
 

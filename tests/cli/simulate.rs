@@ -55,9 +55,9 @@ fn timetable_error_has_the_line_number_and_an_example() {
     for (line, message) in [
         ("crash L0", "as in `at 5s with back-off=at-once`"),
         ("at 3: crash L0", "expected a time in s or ms"),
-        ("at 3s with backoff=adaptive", "is not a timing setting; expected one like seed=1"),
-        ("at 3s with delay=0", "a line that works is `at 5s with delay=50 jitter=10`"),
-        ("at 3s: crash L7", "a line that works is `at 5s: crash leader`"),
+        ("at 3s with backoff=adaptive", "is not a timing setting; expected one such as seed=1"),
+        ("at 3s with delay=0", "a valid line is `at 5s with delay=50 jitter=10`"),
+        ("at 3s: crash L7", "a valid line is `at 5s: crash leader`"),
         ("at 1s: crash L0", "list the lines in order"),
         ("at 1e9s", "expected a time from 2 to 3600 s"),
     ] {

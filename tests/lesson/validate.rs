@@ -236,7 +236,7 @@ fn mistake_in_a_timed_simulation_is_reported_at_its_position() {
         (r#"timetable: ["at 2s"], expect: [^"election: 2"]"#, "did you mean `elections`?"),
         (r#"timetable: ["at 2s"], expect: [^"elections: few"]"#, "such as `0` or `2.5 to 3`"),
         (r#"timetable: ["at 2s"], expect: [^"L1.active: false"]"#, "but it is true"),
-        (r#"timetable: ["at 1s", ^"at 2s: crash L5"]"#, "a line that works is"),
+        (r#"timetable: ["at 1s", ^"at 2s: crash L5"]"#, "a valid line is"),
     ] {
         let source_with_caret = lesson_source(&format!(
             r#"pages: [(title: "A", timed: (parts: [(say: "x", {part})]))]"#

@@ -32,7 +32,7 @@ pub enum CannotPreempt {
     #[error("no rival of {0} can reach a quorum of its acceptors")]
     NoQuorum(LeaderId),
     /// An injected bug keeps the rival from winning. This never happens in correct Paxos.
-    #[error("with a protocol rule turned off, no rival gets a ballot above {0} adopted")]
+    #[error("a protocol rule is turned off, so no rival can get a ballot above {0} adopted")]
     BrokenProtocol(Ballot),
 }
 

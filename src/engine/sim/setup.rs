@@ -103,7 +103,7 @@ pub enum SetupError {
     #[error("phase1_quorum and phase2_quorum must be from 1 to the number of acceptors")]
     QuorumOutOfRange,
     /// The window is 0.
-    #[error("window must be 1 or more: with 0 no slot could ever be proposed")]
+    #[error("window must be 1 or more: with 0, nothing could ever be proposed")]
     EmptyWindow,
     /// The first slot is so high that slot numbers could overflow.
     #[error("first_slot must be at most {MAX_FIRST_SLOT}")]
@@ -121,8 +121,8 @@ pub enum InvalidReconfiguration {
     NoAcceptors,
     /// The new configuration could take over a slot that the old one may already be deciding.
     #[error(
-        "can't reconfigure yet: slot {0} may already be in use, but is beyond the window; complete \
-         more commands first, or raise the window"
+        "can't reconfigure yet: slot {0} may already be in use, and the change could affect it; \
+         complete more commands first, or increase the window"
     )]
     SlotInUse(Slot),
     /// The command names an acceptor that doesn't exist.

@@ -227,7 +227,8 @@ pub(super) fn reject_miscapitalized_command(
         context.command_ids().find(|command| command.name().as_str().to_lowercase() == lowercase);
     match similar {
         Some(similar) => Err(ActionError::new(format!(
-            "there is no command `{name}`. Did you mean `{similar}`? A new name must differ in more than case"
+            "there is no command `{name}`. Did you mean `{similar}`? For a new command, use a name \
+             that differs by more than capitalization"
         ))),
         None => Ok(()),
     }

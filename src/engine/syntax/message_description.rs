@@ -13,7 +13,7 @@ const MAX_LISTED_MESSAGES: usize = 6;
 
 /// Why a message may be missing if its sender can't reach its receiver.
 pub(super) const WHY_LOST: &str =
-    "one that is sent to a node that is down, or over a cut link, is lost";
+    "a message is lost if it is sent to a crashed node or over a cut link";
 
 /// Formats a message as it is typed in an action, such as `p1a(0.0)`, without sender or receiver.
 ///

@@ -28,10 +28,10 @@ pub enum TimetableError {
     )]
     TimeOutOfRange(Duration),
     /// A setting is out of range.
-    #[error("{0}; a line that works is `at 5s with delay=50 jitter=10`")]
+    #[error("{0}; an example of a valid line is `at 5s with delay=50 jitter=10`")]
     Timing(#[from] InvalidTiming),
     /// An action is malformed or not enabled.
-    #[error("{0}; a line that works is `at 5s: crash leader`")]
+    #[error("{0}; an example of a valid line is `at 5s: crash leader`")]
     Action(#[from] ActionError),
     /// The run reached its limit on the number of steps or commands.
     #[error("at {:.1} s: {reason}", .time.as_secs_f64())]

@@ -24,7 +24,7 @@ const FIRST_STEP_ADVICE: &str =
     "The cluster has just started. Press <kbd>Space</kbd> to take a step.";
 
 const SIZE_LIMIT_ADVICE: &str =
-    "This run is full. Press <kbd>z</kbd> to go on in a new run with the same settings.";
+    "This run has reached its size limit. Press <kbd>z</kbd> to start a new run.";
 
 const RETRY_AT_ONCE_NOTE: &str =
     "Preempted leaders retry at once, as in the pseudocode. <kbd>D</kbd> ends the duel.";

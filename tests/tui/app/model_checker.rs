@@ -575,7 +575,7 @@ fn question_with_integer_ballots_may_use_any_names_and_its_run_loads_again() {
 #[test]
 fn no_tiebreak_bug_also_applies_to_a_ballot_typed_in_elect() {
     let mut tui = sandbox_after("option bugs +no_tiebreak; elect L1 2.1");
-    tui.enter(":", "elect L1 2.1").shows("L1 needs one higher than 2.0");
+    tui.enter(":", "elect L1 2.1").shows("L1 needs a ballot higher than 2.0");
 }
 
 #[test]

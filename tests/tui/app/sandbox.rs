@@ -203,7 +203,7 @@ fn run_at_its_step_limit_says_so_and_reset_opens_a_new_run_with_the_same_setting
         run.apply(restart.clone()).unwrap();
     }
     let mut tui = Tui::run(&run);
-    tui.shows("This run is full.").shows("[z] new run");
+    tui.shows("This run has reached its size limit.").shows("[z] new run");
     tui.press("z").shows("in Saved runs");
     // The first step sets the window.
     assert_eq!(tui.repeat("space", 3).step_number(), 4);

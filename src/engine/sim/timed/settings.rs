@@ -112,7 +112,7 @@ pub enum TimingSetting {
 /// Text that is not a [`TimingSetting`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error(
-    "expected one like seed=1, delay=100, jitter=20, loss=5, service=5, disk=50, ping=300, \
+    "expected one such as seed=1, delay=100, jitter=20, loss=5, service=5, disk=50, ping=300, \
      timeout=1000 or back-off=at-once"
 )]
 pub struct ParseTimingError;

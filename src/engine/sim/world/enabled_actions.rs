@@ -131,9 +131,7 @@ pub enum NotEnabled {
     #[error("a run can have at most {0} commands")]
     TooManyCommands(usize),
     /// The run has reached the size limit of a [`RunTree`](crate::engine::timeline::RunTree).
-    #[error(
-        "this run is full: its branches have {0} steps, which is the limit for a run with this many messages"
-    )]
+    #[error("this run has reached its size limit, with {0} steps in all its branches")]
     RunIsFull(usize),
     /// The action names a process that doesn't exist, or sets an invalid option.
     #[error(transparent)]
@@ -152,17 +150,17 @@ pub enum NotEnabled {
     )]
     WindowIsFixed,
     /// Acceptors have nothing to retransmit.
-    #[error("acceptors only reply: {0} has nothing to resend")]
+    #[error("{0} has nothing to resend, because acceptors only send replies")]
     NothingToResend(ProcessId),
     /// The leader of an [`Action::ResendP1a`] is not active. That action repeats a `p1a` after
     /// phase 1 is over. During phase 1, [`Action::Resend`] does so.
-    #[error("{0} is not active; `resend {0}` repeats the p1a of a scout that is still running")]
+    #[error("{0} is not active; to resend the p1a of a running scout, use `resend {0}`")]
     NotActive(LeaderId),
     /// The leader has no other leader to ping or suspect.
     #[error("{0} is not monitoring another leader")]
     NoRival(LeaderId),
     /// A leader may not go back to a lower ballot or use one twice.
-    #[error("can't use ballot {ballot}: {leader} needs one higher than {current}")]
+    #[error("can't use ballot {ballot}: {leader} needs a ballot higher than {current}")]
     BallotTooLow {
         /// The leader that was to use it.
         leader: LeaderId,
