@@ -104,8 +104,8 @@ fn task_goes_on_after_its_run_is_saved_under_a_name() {
 #[test]
 fn bug_that_an_exercise_asks_for_is_not_named_by_the_list_of_bugs() {
     let mut tui = Tui::lesson(&lesson("common-bugs"));
-    tui.enter("j", "Diagnose a wrong proposal").press("!").shows("doesn't list");
-    tui.press("c A 2 !").shows("doesn't list");
+    tui.enter("j", "Diagnose a wrong proposal").press("!").shows("hides which bugs are on");
+    tui.press("c A 2 !").shows("hides which bugs are on");
 }
 
 #[test]
@@ -412,6 +412,6 @@ fn only_hint_beside_an_input_field_is_not_cut_off() {
 #[test]
 fn advice_on_a_refused_fault_leads_to_an_experiment() {
     let mut tui = race(DELIVER_ONLY);
-    tui.press("c A 0").shows("To experiment, play it to its end.");
+    tui.press("c A 0").shows("To experiment, finish it first.");
     assert!(tui.press("page-down c A 0").is_in_experiment());
 }

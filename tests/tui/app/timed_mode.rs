@@ -295,7 +295,7 @@ fn takeover_and_duel_leave_the_steps_to_the_clock() {
 #[test]
 fn rival_commands_are_refused_until_timed_mode_is_off() {
     let mut tui = sandbox();
-    tui.press("t > v").shows("Press t to turn timed mode off.");
+    tui.press("t > v").shows("don't work in timed mode. Press t to turn it off.");
     assert!(!tui.press("t v").app.was_last_input_refused());
 }
 

@@ -207,7 +207,7 @@ fn every_untimed_slide_replays_fully_with_one_to_seven_acceptors_or_says_why_not
             set_acceptors(&mut tui, count);
             println!("slide {} with {count}", frame.page);
             if !tui.is_in_experiment() {
-                tui.shows("Nothing has changed, because step");
+                tui.shows("The options were not applied, because step");
                 stopped.push((frame.page, count));
                 continue;
             }
@@ -396,7 +396,7 @@ fn caption_compares_the_number_of_messages_per_command() {
 fn impossible_what_if_changes_nothing_and_says_why() {
     let colocate = "o down down down down down down right enter";
     for (actions, keys, reason) in [
-        ("reconfigure A0 A1", "o right right enter", "names its acceptors"),
+        ("reconfigure A0 A1", "o right right enter", "before the reconfiguration"),
         ("elect L0; crash A0", colocate, "step 2 can't happen"),
     ] {
         let mut tui = Tui::sandbox(Cluster::default());
@@ -425,7 +425,7 @@ fn what_if_draws_all_acceptors_even_if_its_page_omits_some() {
 #[test]
 fn options_cannot_be_opened_in_a_task() {
     let mut tui = sample_page(TASK_PAGE);
-    tui.press("o").shows("can't be opened in a task");
+    tui.press("o").shows("can't open the options during a task");
     assert!(tui.app.overlay().is_none());
 }
 

@@ -255,7 +255,7 @@ pub(crate) enum ImpossibleChange {
     DuelAfterReconfiguration,
     #[error("Can't set up rival commands after a reconfiguration. Go back to before it.")]
     RivalCommandsAfterReconfiguration,
-    #[error("Rival commands can't follow the clock. Press <kbd>t</kbd> to turn timed mode off.")]
+    #[error("Rival commands don't work in timed mode. Press <kbd>t</kbd> to turn it off.")]
     RivalCommandsInTimedMode,
     #[error("End the duel first: press <kbd>D</kbd>.")]
     DuelIsOn,

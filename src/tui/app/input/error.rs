@@ -17,7 +17,7 @@ pub(crate) enum InputError {
     UnboundKey(Key),
     #[error("Unknown key {0}. Is Caps Lock on? Press ? for help.")]
     UnboundCapital(Key),
-    #[error("Unknown key {0}. The keys need a Latin keyboard layout.")]
+    #[error("Unknown key {0}. Switch to a Latin keyboard layout.")]
     UnboundNonLatinLetter(Key),
     #[error("To {}, press f for the fault menu, and then {}.", .0.help, .0.key)]
     KeyNeedsFaultMenu(&'static KeyBinding),
@@ -51,9 +51,9 @@ pub(crate) enum InputError {
     NoTarget(&'static str),
     #[error(transparent)]
     ImpossibleChange(#[from] ImpossibleChange),
-    #[error("No message is numbered {0}. The arrow keys reach every message.")]
+    #[error("No message is numbered {0}. Use the arrow keys to select any message.")]
     NoMessageWithDigit(char),
-    #[error("That needs a message, not a node. Try again with the digit beside it.")]
+    #[error("That key needs a message, not a node. Try again with the message's digit.")]
     NameInsteadOfDigit,
     #[error("No message is in flight.")]
     NoMessageInFlight,
@@ -71,7 +71,7 @@ pub(crate) enum InputError {
     AtFirstStep,
     #[error("This is the last recorded step. Press <kbd>></kbd> to go on to the next milestone.")]
     AtLastRecordedStep,
-    #[error("This is the last recorded step, and no other follows on its own.")]
+    #[error("This is the last recorded step. Nothing else will happen unless you act.")]
     RunHasEnded,
     #[error("There is no step {step}: this branch ends at step {last}.")]
     NoSuchStep { step: u32, last: u32 },
@@ -95,18 +95,20 @@ pub(crate) enum InputError {
     )]
     ReplayNeedsSafeQuorums,
     #[error(
-        "No bug is on. Press <kbd>!</kbd> to switch one on, and then <kbd>B</kbd> to see what it breaks."
+        "No bug is on. Press <kbd>!</kbd> to turn one on, and then <kbd>B</kbd> to see what it \
+         breaks."
     )]
     NoBug,
     #[error(
-        "A reconfiguration needs a running client, and a standby to add or an acceptor to spare."
+        "A reconfiguration needs a running client, and either a standby to add or an acceptor to \
+         remove."
     )]
     CannotReconfigure,
-    #[error(
-        "This run's reconfiguration names its acceptors, so their number can change only before it."
-    )]
+    #[error("To change the number of acceptors, go back to before the reconfiguration.")]
     ReconfigurationNamesAcceptors,
-    #[error("Nothing has changed, because step {number} can't happen in that cluster: {action}")]
+    #[error(
+        "The options were not applied, because step {number} can't happen in that cluster: {action}"
+    )]
     StepImpossibleInNewCluster { number: u32, action: String },
     #[error("A rival has already taken over.")]
     AlreadyPreempted,
@@ -130,7 +132,7 @@ pub(crate) enum InputError {
     NoAnswerSelected,
     #[error("Pick one of the answers first.")]
     QuestionIsOpen,
-    #[error("Here, the lesson decides what arrives. Press <kbd>Space</kbd> to go on.")]
+    #[error("On this page, the lesson picks the next message. Press <kbd>Space</kbd> to go on.")]
     PagePicksMessages,
     #[error("No choice is numbered {0}.")]
     NoSuchChoice(u8),
@@ -140,13 +142,13 @@ pub(crate) enum InputError {
     NoMessageSelected,
     #[error("Make a move first: {0}.")]
     NoMoveMade(ActionNotAllowed),
-    #[error("In a task, move one message at a time.")]
+    #[error("In a task, you can act on only one message at a time.")]
     SeveralMessagesInTask,
     #[error("You have finished this task. Press <kbd>Space</kbd> to go on.")]
     TaskIsFinished,
-    #[error("The options can't be opened in a task. Play it to its end first.")]
+    #[error("You can't open the options during a task. Finish the task first.")]
     OptionsInTask,
-    #[error("This page doesn't list the bugs that are on. Try that in the sandbox.")]
+    #[error("This page hides which bugs are on. You can use that key in the sandbox.")]
     WouldRevealHiddenBug,
     #[error("The model checker could give away the answer. Finish this question or task first.")]
     SearchWouldSpoil,
@@ -182,7 +184,7 @@ fn describe_command(command: &AppCommand) -> String {
 fn describe_refusal_in_task(reason: &ActionNotAllowed) -> String {
     let sentence = format_as_sentence(reason);
     match reason {
-        ActionNotAllowed::KindNotAmong(_) => sentence + " To experiment, play it to its end.",
+        ActionNotAllowed::KindNotAmong(_) => sentence + " To experiment, finish it first.",
         ActionNotAllowed::TooManySteps
         | ActionNotAllowed::ExplicitBallot
         | ActionNotAllowed::RestartWithoutCrash(_)
