@@ -500,7 +500,7 @@ fn back_button_on_a_phone_undoes_a_fault() {
     let mut phone = Browser::default().open("#sandbox").on_phone();
     phone.press("space c A 0");
     phone.tap("←");
-    assert!(phone.text().contains("goes on without that change"), "{}", phone.text());
+    assert!(phone.text().contains("go on without that change"), "{}", phone.text());
 }
 
 #[test]

@@ -33,7 +33,7 @@ const NEW_BRANCH_NOTE: &str =
     "This starts a new branch. The earlier one is in the jump list (<kbd>j</kbd>).";
 
 const RESUMED_TASK_NOTE: &str =
-    "The task goes on from earlier moves. Press <kbd>z</kbd> to start over.";
+    "The earlier moves in this task have been kept. Press <kbd>z</kbd> to start over.";
 
 const MISSED_P1A_NOTE: &str =
     "Lamport's acceptor would vote without the p1a. Try :option p2a at_least";

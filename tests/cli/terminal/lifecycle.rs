@@ -375,7 +375,7 @@ fn save_is_retried_after_a_full_disk() {
     let id = Pid::from_raw(terminal.process_id() as i32);
     let limit = |current| prlimit(id, Resource::Fsize, Rlimit { current, maximum: None }).unwrap();
     limit(None);
-    terminal.wait_for("Nothing is left unsaved.");
+    terminal.wait_for("Everything is saved now.");
     assert_run_saved(&data);
     limit(Some(0));
     terminal.type_keys(":restart A2\r\x03");

@@ -314,7 +314,7 @@ fn two_windows_that_save_at_once_keep_each_others_solutions() {
     }
     drop(lock);
     for window in [&first, &second] {
-        window.wait_for("Nothing is left unsaved.");
+        window.wait_for("Everything is saved now.");
     }
     assert_eq!(solved_tasks(data.path()), ["First", "Second"]);
 }

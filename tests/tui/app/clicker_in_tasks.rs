@@ -106,7 +106,7 @@ fn half_played_task_says_so_until_the_next_move() {
     let mut morning = stable_storage("2");
     let mut afternoon = in_a_later_sitting(morning.press("3").does_not_show("earlier"));
     assert_eq!(afternoon.run_tree().actions(), morning.run_tree().actions());
-    afternoon.shows("earlier moves. Press z to start over").press("3").does_not_show("earlier");
+    afternoon.shows("have been kept. Press z to start over").press("3").does_not_show("earlier");
 }
 
 #[test]

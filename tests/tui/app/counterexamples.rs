@@ -41,7 +41,7 @@ fn counterexample_of_every_bug_shows_its_harm_and_the_replay_names_the_broken_ru
     for &bug in Bug::ALL {
         let mut tui = sandbox();
         tui.enter("!", bug.name()).shows("Press B").shows("[B]");
-        tui.press("B").shows("End shows the harm");
+        tui.press("B").shows("End shows the outcome");
         assert_eq!(enabled_bugs(&tui), [bug]);
         assert_eq!((tui.session_count(), tui.step_number()), (2, 0));
         assert_shows_harm(tui.press("end"), bug);

@@ -242,10 +242,10 @@ fn narrow_key_bar_offers_to_preempt_an_active_leader() {
 #[test]
 fn reset_and_resume_say_what_still_breaks_paxos_and_how_to_repair_it() {
     for (keys, actions, reminder) in [
-        ("! enter", "wait", "is still on: ! turns it off."),
+        ("! enter", "wait", "is still on. Press ! to turn it off."),
         ("! enter", "option bugs +no_dedup", "no_dedup are still on"),
-        ("", "option stable -acceptor.accepted", "still loses acceptor.accepted: o"),
-        ("o down down left enter", "wait", "still unsafe: o"),
+        ("", "option stable -acceptor.accepted", "still loses acceptor.accepted. Press o"),
+        ("o down down left enter", "wait", "still unsafe. Press o"),
     ] {
         let mut tui = sandbox();
         tui.press(keys).apply(actions);

@@ -106,7 +106,7 @@ fn every_key_that_adds_a_rival_says_so_and_keeps_the_captions() {
     for keys in ["c L 0", "n L 0 enter", "p L 0", "D", "v", "t"] {
         let mut tui = slide(39, 2);
         tui.press("s enter space").enter("C", "My note").press("space");
-        tui.press(keys).shows("with a second leader");
+        tui.press(keys).shows("A second leader, L1, has been added");
         assert!(tui.saved().contains("My note"), "{keys}");
     }
 }

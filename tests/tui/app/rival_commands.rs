@@ -23,7 +23,7 @@ fn play_to_the_end(tui: &mut Tui) -> String {
 #[test]
 fn plan_works_at_step_0_and_explains_itself() {
     let mut tui = default_sandbox();
-    tui.press("f v").shows("L0 wants A in slot 1. L1 has heard only of B");
+    tui.press("f v").shows("L0 wants A in slot 1, but L1 wants B");
     tui.shows("[⟨1, A⟩]").shows("[⟨1, B⟩]");
     // Going back doesn't lose the plan.
     tui.press("space space left left");

@@ -203,7 +203,7 @@ fn stuck_cluster_finishes_its_open_slot_and_then_stops() {
             }
             assert!(has_decided_slot_1(tui.shows("stuck")));
             tui.press_until(">", 10, |tui| tui.app.was_last_input_refused());
-            tui.does_not_show("No milestone");
+            tui.does_not_show("no milestone");
         }
     }
 }

@@ -99,7 +99,7 @@ fn reset_of_a_run_without_steps_of_its_own_adds_no_saved_run() {
 #[test]
 fn undoing_a_fault_says_so_but_going_back_over_a_step_does_not() {
     let mut tui = sandbox();
-    tui.press("> c A 1 left").shows("Space goes on without that change. → brings it back.");
+    tui.press("> c A 1 left").shows("Space to go on without that change, or → to redo it.");
     assert_eq!(tui.press("left").app.notice(), None);
 }
 

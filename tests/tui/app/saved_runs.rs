@@ -252,7 +252,7 @@ fn saving_does_not_suggest_the_file_of_a_timetable() {
 fn undone_change_is_mentioned_on_saving_and_does_not_make_a_lesson_run_backward() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.press("> c A 1 space space C x enter left left left home").enter("S", "one");
-    assert!(tui.app.notice().unwrap().contains("leaves out the change"));
+    assert!(tui.app.notice().unwrap().contains("leave out the change"));
     let source = Recording { id: "one", title: "One", run: tui.run_tree() }.to_lesson_source();
     assert!(source.contains("crash A1") && !source.contains("NewRun"), "{source}");
     assert_eq!(tui.press("end home S enter").app.notice(), Some("Saved."));

@@ -409,7 +409,7 @@ fn impossible_what_if_changes_nothing_and_says_why() {
 fn timed_slide_starts_afresh_and_says_so() {
     let mut tui = slide(29, 1);
     tui.press_until("page-down", 9, |tui| tui.frame().timed_part.is_some());
-    set_acceptors(&mut tui, 5).shows("starts afresh");
+    set_acceptors(&mut tui, 5).shows("a new run has started");
     assert_eq!(tui.step_number(), 0);
     assert!(tui.run_tree().clock().is_some());
     assert_eq!(tui.press("q").frame().page, 29);
@@ -537,8 +537,8 @@ fn what_if_says_that_steps_ahead_are_left_out() {
 fn run_with_timed_steps_ahead_or_behind_starts_afresh() {
     for keys in ["> t > > home", "> t > t space"] {
         let mut tui = sandbox();
-        tui.press(keys).press("o right right").shows("starts afresh").press("enter");
-        assert_eq!(tui.shows("starts afresh").run_tree().step_count_in_all_branches(), 0);
+        tui.press(keys).press("o right right").shows("starts a new run").press("enter");
+        assert_eq!(tui.shows("a new run has started").run_tree().step_count_in_all_branches(), 0);
     }
 }
 

@@ -102,12 +102,13 @@ pub(crate) fn start_rival_commands(play: &mut FreePlay) -> UpdateResult {
 
     let [first, second] = rivals.contenders;
     Ok(FollowUp::Notice(format!(
-        "{} wants {} in slot {}. {} has heard only of {}, and will take over. Press <kbd>Space</kbd>.",
+        "{} wants {} in slot {}, but {rival} wants {}. Press <kbd>Space</kbd> to watch {rival} \
+         take over.",
         first.leader,
         play.view().command_name(first.command),
         rivals.slot,
-        second.leader,
         play.view().command_name(second.command),
+        rival = second.leader,
     )))
 }
 
@@ -134,7 +135,8 @@ pub(crate) fn toggle_duel(play: &mut FreePlay) -> UpdateResult {
     play.apply_plan(&plan_duel_toggle(play.run())?)?;
     if !was_on {
         return Ok(FollowUp::notice(
-            "Two leaders compete for an open slot. <kbd>Space</kbd> follows the duel; <kbd>D</kbd> ends it.",
+            "Two leaders compete for a slot. Press <kbd>Space</kbd> to watch, or <kbd>D</kbd> to \
+             end the duel.",
         ));
     }
     options::stop_retrying_at_once(play)?;

@@ -51,7 +51,7 @@ pub(crate) fn new_run(workspace: &mut Workspace) -> UpdateResult {
     if session.read_as_free_play(FreePlay::is_blank) {
         return session.change_free_play(|play| {
             play.pause();
-            Ok(FollowUp::Notice(options::with_reminders("This is a new run already.", play)))
+            Ok(FollowUp::Notice(options::with_reminders("This is already a new run.", play)))
         });
     }
     let play = session.read_as_free_play(options::new_run)?;
@@ -79,7 +79,8 @@ pub(crate) fn counterexample(workspace: &mut Workspace) -> UpdateResult {
         workspace.push(counterexample);
     }
     Ok(FollowUp::notice(
-        "<kbd>Space</kbd> takes a step, <kbd>></kbd> goes to the next milestone, and <kbd>End</kbd> shows the harm.",
+        "<kbd>Space</kbd> takes a step, <kbd>></kbd> goes to the next milestone, and \
+         <kbd>End</kbd> shows the outcome.",
     ))
 }
 

@@ -25,7 +25,7 @@ pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> Up
     workspace.replace_with_what_if(replay.into());
     if starts_afresh {
         return Ok(FollowUp::notice(
-            "A timed run can't be replayed in another cluster, so this one starts afresh.",
+            "A timed run can't be replayed in another cluster, so a new run has started.",
         ));
     }
     let is_unsafe =

@@ -27,8 +27,8 @@ pub(crate) fn finish_write(workspace: &mut Workspace, path: &str, notice: &str) 
         return Ok(FollowUp::notice(notice));
     }
     Ok(FollowUp::Notice(format!(
-        "{notice} A replay leaves out the change that you undid. To include it, press \
-         <kbd>End</kbd> and <kbd>Home</kbd>, and save again."
+        "{notice} A replay of this file will leave out the change that you undid. To include it, \
+         press <kbd>End</kbd>, then <kbd>Home</kbd>, and save again."
     )))
 }
 

@@ -127,7 +127,8 @@ impl OptionsMenu {
         let mut sentences = vec![self.selected_row().help];
         if self.draft.with_consequences().differs_in_cluster_or_quorums(&self.original) {
             let effect = if self.is_timed_anywhere {
-                "<kbd>Enter</kbd> starts afresh, because a timed run can't be replayed. The original is kept."
+                "<kbd>Enter</kbd> starts a new run, because a timed run can't be replayed. The \
+                 original is kept."
             } else {
                 "<kbd>Enter</kbd> replays the steps so far in this cluster. The original is kept."
             };

@@ -375,7 +375,8 @@ impl Session {
         }
         let titles = join_with_and(pages.iter().map(|title| format!("\"{title}\"")));
         Some(format!(
-            "The lesson has changed. Your steps on {titles} are set aside until they fit it again."
+            "The lesson has changed. Your steps on {titles} no longer work, but they are kept in \
+             case it changes back."
         ))
     }
 

@@ -190,9 +190,9 @@ impl Workspace {
         let added = if was_free_play && has_other_steps {
             let file = self.autosaver.new_run_file();
             self.session_mut()?.set_file(file);
-            "This run now has a second leader, L1. The one without it is in Saved runs."
+            "This run now has a second leader, L1. The original is in Saved runs."
         } else {
-            "This is now the same run with a second leader, L1."
+            "A second leader, L1, has been added to this run."
         };
         self.mark_unsaved();
         Ok(match follow_up {

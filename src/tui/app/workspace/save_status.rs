@@ -46,7 +46,7 @@ impl SaveStatus {
             None => {
                 self.has_just_warned = false;
                 // The user may only have deleted the run that couldn't be saved.
-                Some("Nothing is left unsaved.".to_owned())
+                Some("Everything is saved now.".to_owned())
             }
         }
     }

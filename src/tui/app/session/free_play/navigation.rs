@@ -44,7 +44,8 @@ pub(crate) fn handle_move(
         return Ok(notice);
     }
     if play.run().is_before_undone_change() {
-        let notice = "The replay ends here, before an undone change. <kbd>→</kbd> brings it back.";
+        let notice =
+            "The replay ends here, before a change that you undid. Press <kbd>→</kbd> to redo it.";
         return Ok(Some(notice.to_owned()));
     }
     Ok(Some(play.last_step_notice().to_string()))
@@ -106,7 +107,7 @@ fn undo(play: &mut FreePlay) -> Result<Option<String>, InputError> {
     check_can_go_back(play)?;
     play.navigate(|run| _ = run.undo());
     let notice =
-        "Undone. <kbd>Space</kbd> goes on without that change. <kbd>→</kbd> brings it back.";
+        "Undone. Press <kbd>Space</kbd> to go on without that change, or <kbd>→</kbd> to redo it.";
     Ok(play.run().is_before_undone_change().then(|| notice.to_owned()))
 }
 
@@ -138,7 +139,7 @@ fn go_to_next_milestone(play: &mut FreePlay) -> Result<Option<String>, InputErro
             return Ok(Some(reason.to_string()));
         }
     }
-    Ok(Some(format!("No milestone came within {MAX_STEPS_TO_MILESTONE} steps.")))
+    Ok(Some(format!("There was no milestone in the last {MAX_STEPS_TO_MILESTONE} steps.")))
 }
 
 fn go_to_previous_milestone(play: &mut FreePlay) -> Result<Option<String>, InputError> {

@@ -126,23 +126,27 @@ pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
     let bugs = join_with_and(&context.options.bugs);
     match context.options.bugs.len() {
         0 => {}
-        1 => sentences.push(format!("The bug {bugs} is still on: <kbd>!</kbd> turns it off.")),
-        _ => sentences.push(format!("The bugs {bugs} are still on: <kbd>!</kbd> turns them off.")),
+        1 => sentences
+            .push(format!("The bug {bugs} is still on. Press <kbd>!</kbd> to turn it off.")),
+        _ => sentences
+            .push(format!("The bugs {bugs} are still on. Press <kbd>!</kbd> to turn them off.")),
     }
     let lost = join_with_and(context.options.missing_stable_fields());
     if !lost.is_empty() {
-        sentences.push(format!("A crash still loses {lost}: <kbd>o</kbd> changes that."));
+        sentences.push(format!("A crash still loses {lost}. Press <kbd>o</kbd> to change that."));
     }
     if !context.quorums_intersect() {
-        sentences.push("The quorums are still unsafe: <kbd>o</kbd> changes them.".to_owned());
+        sentences
+            .push("The quorums are still unsafe. Press <kbd>o</kbd> to change them.".to_owned());
     }
     Some(sentences.join(" "))
 }
 
 /// Returns `notice`, followed by reminders of a duel and of unsafe settings in `play`.
 pub(crate) fn with_reminders(notice: &str, play: &FreePlay) -> String {
-    let duel = is_duel_on(play.run())
-        .then(|| "Preempted leaders still retry at once: <kbd>D</kbd> ends that.".to_owned());
+    let duel = is_duel_on(play.run()).then(|| {
+        "Preempted leaders still retry at once. Press <kbd>D</kbd> to stop that.".to_owned()
+    });
     chain!([notice.to_owned()], duel, unsafe_settings_reminder(play)).join(" ")
 }
 

@@ -23,7 +23,7 @@ pub(super) fn describe_difference(
         sentences.extend(describe_chosen_difference(view, original, &replay.run));
         sentences.extend(describe_cost_difference(view, original, &replay.run));
         if !replay.reaches_step(original.length_including_steps_ahead()) {
-            sentences.push("Not all of the steps ahead carry over.".to_owned());
+            sentences.push("Some of the later steps couldn't be replayed.".to_owned());
         }
     } else {
         sentences.extend(missing_quorum.map(|reason| format!("The replay stops early: {reason}")));
@@ -60,7 +60,7 @@ fn describe_new_quorums(original: &RunTree, replayed: &RunTree) -> Option<String
         format!("phase 1 needs {phase1} and phase 2 needs {phase2}")
     };
     if !replayed.world().context().quorums_intersect() {
-        return Some(format!("With {acceptors}, {sizes}. They need not overlap."));
+        return Some(format!("With {acceptors}, {sizes}. Such quorums need not overlap."));
     }
     Some(format!("With {acceptors}, {sizes}, so the cluster tolerates {crashes}."))
 }

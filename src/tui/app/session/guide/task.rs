@@ -43,7 +43,7 @@ enum Solvability {
 pub(super) enum Rewind {
     #[strum(to_string = "Your mistake has been undone.")]
     Mistake,
-    #[strum(to_string = "No solution is known from where you were, so the task has started over.")]
+    #[strum(to_string = "No solution was found after your moves, so the task has started over.")]
     AllMoves,
 }
 
