@@ -68,7 +68,7 @@ fn faq_search_lists_the_matches_and_opens_one_only_on_enter() {
 #[test]
 fn faq_matches_are_listed_as_nearest_questions() {
     let output = run_plain(&["sandbox"], "/ Does my landlord allow a toaster under the lease?\n");
-    assert_in_order(&output, &["Nearest questions\n", "Selected, 1 of "]);
+    assert_in_order(&output, &["Closest matches\n", "Selected, 1 of "]);
 }
 
 #[test]

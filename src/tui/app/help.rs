@@ -19,25 +19,25 @@ pub enum HelpPage {
 #[rustfmt::skip]
 pub const LEGEND: &[(&str, &str)] = &[
     ("⟨0.1, 1, A⟩", "A pvalue: ballot 0.1, slot 1, command A."),
-    ("0.1", "A ballot: round 0 of leader L1. Its votes keep L1's color."),
+    ("0.1", "A ballot: round 0 of leader L1. It is drawn in L1's color."),
     ("filled title", "The leader in charge, or an acceptor at a leader's ballot."),
-    ("reverse video", "Your selection, or a change. Yellow is a replaced proposal."),
+    ("reverse video", "Selected or just changed. Yellow marks a replaced proposal."),
     ("2▾ L1→A0 p2a", "Message 2, in flight on its way down. Pick it to deliver it."),
     ("p2a slots 6–9", "Four messages in one label. The oldest is delivered first."),
-    ("filled message", "The next to move, or a milestone's cause (the next is bold)."),
-    ("─╮ ━┓ ╍┓", "A message's path: in flight, pointed out, or just delivered."),
+    ("filled message", "The next message, or the one that just caused a milestone."),
+    ("─╮ ━┓ ╍┓", "A message's path: in flight, highlighted, or just delivered."),
     ("✗ rejects 0.0", "A red rejection can preempt ballot 0.0. A gray one cannot."),
     ("⊘ lost", "A message that was dropped, or sent where it can't arrive."),
-    ("▿●● held", "Two messages in flight that wait for a restart or a heal."),
-    ("7● p1a +●● +9", "More messages (select one to see it), or more list entries."),
+    ("▿●● held", "Two messages, held until a node restarts or a link heals."),
+    ("7● p1a +●● +9", "Each dot is a message (select it to read it). +9 is 9 more."),
     ("● ○ ○ 1 to go", "One reply counted, and one more needed. ✗ is a rejection."),
     ("ACTIVE  ●", "The leader believes its ballot is adopted (heavy border)."),
     ("outdated  ○", "It thinks it's active, but a quorum has a higher ballot."),
     ("PHASE 1  ?", "The leader is collecting promises. ↓ means preempted."),
     ("CONFLICT  ≠", "The replica's log differs from another's in some slot."),
-    ("✗ CRASHED", "Down. Its gray box shows what is on disk. ~ means slow."),
+    ("✗ CRASHED", "The node is down, and shows what is on disk. ~ means slow."),
     ("A (A) A? -A-", "In the log: performed, behind a gap, only proposed, skipped."),
-    ("✓ · ✗ ●", "Vote grid: voted, didn't, promised not to, promised n."),
+    ("grid: ✓ · ✗ ●", "Voted, didn't vote, promised not to, or promised ballot n."),
 ];
 
 /// The terms of the protocol, each with its meaning.
@@ -59,7 +59,7 @@ pub const GLOSSARY: &[(&str, &str)] = &[
     ("pmax", "For each slot, the reported pvalue with the highest ballot."),
     ("chosen", "Accepted by a quorum in one ballot, even if no node knows it."),
     ("decided", "Known to be chosen, and announced to the replicas."),
-    ("slot 1 again", "Phase 2 for a chosen slot, which a new ballot repeats."),
+    ("slot 1 again", "A new ballot repeats phase 2 for a slot that is chosen."),
     ("preempted", "Stopped by a reply that carries a higher ballot."),
     ("agreement", "The safety property: at most one command is chosen per slot."),
 ];

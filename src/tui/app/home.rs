@@ -50,9 +50,9 @@ impl HomeItem {
             Self::Continue => return library.describe_suggested_lesson(),
             Self::Sandbox => "Step through elections and proposals; inject faults.",
             Self::Slides => "The 39 PMMC lecture slides, on a live cluster.",
-            Self::Lessons => "Guided: dueling leaders, stable storage, costs and more.",
+            Self::Lessons => "Study dueling leaders, stable storage, costs and more.",
             Self::SavedRuns => match save_error {
-                Some(error) => return format!("Saving fails: {error}."),
+                Some(error) => return format!("Can't save: {error}."),
                 None => "Your own runs and experiments are saved as you go.",
             },
         };

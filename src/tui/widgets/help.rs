@@ -33,17 +33,17 @@ const KEY_WIDTH: usize = "Space".len();
 const ESSENTIAL_KEYS: [&str; 8] = ["Space", "1-9", "←", "c", "r", "p", "f", "q"];
 
 const KEYS_FOOTER: [&str; 2] = [
-    "Action, then target: c A2 crashes A2, and f w A2 wipes its disk.",
+    "Type the key, then the node: c A2 crashes A2, and f w A2 wipes its disk.",
     "In a terminal, Ctrl-C quits, Ctrl-Z suspends, and Ctrl-L redraws.",
 ];
 
 #[rustfmt::skip]
 const COMMAND_LINE_EXAMPLES: &[(&str, &str)] = &[
-    ("put k1 v1", "Submit it. Also: get k1, append k1 v2, buy k1 Ann."),
+    ("put k1 v1", "Submit a put (or get k1, append k1 v2, buy k1 Ann)."),
     ("submit C1 get k1", "Submit a command from a given client."),
     ("elect L1", "Start an election. `elect L1 5.1` sets the ballot."),
     ("preempt L0", "Let a rival take over, one step at a time."),
-    ("deliver L0>A1", "Deliver a message, or every one with `deliver all`."),
+    ("deliver L0>A1", "Deliver a message. `deliver all` delivers them all."),
     ("phase1 L1 A0 A1", "Deliver the p1a to A0 and A1, and their replies."),
     ("phase2 L1 A0 A1", "Deliver the p2a to A0 and A1, and their replies."),
     ("drop L0>A1", "Drop a message."),
@@ -51,9 +51,9 @@ const COMMAND_LINE_EXAMPLES: &[(&str, &str)] = &[
     ("crash A2", "Crash a node. `restart A2` starts it again."),
     ("partition L0 A0 | L1 A1", "Cut the links between the groups until `heal`."),
     ("resend L0", "Send unanswered requests again."),
-    ("ping L1", "Ping the rival. `timeout L1` gives up on it."),
-    ("reconfigure A0 A1 A3", "Change the acceptors. The options add standbys."),
-    ("reach A0 0.0 A, A1 none", "Ask if these can become the highest pvalues."),
+    ("ping L1", "Make L1 ping its rival. `timeout L1` ends its wait."),
+    ("reconfigure A0 A1 A3", "Change the acceptors. Add standbys in the options."),
+    ("reach A0 0.0 A, A1 none", "Ask if the acceptors can end up with these votes."),
     ("save next-year", "Name the run, and write it to next-year.ron."),
 ];
 const COMMAND_LINE_FOOTER: &str =

@@ -105,7 +105,7 @@ fn only_the_best_few_matches_are_listed() {
 fn good_and_poor_matches_have_the_same_heading() {
     for query in ["lease", "Does my landlord allow a toaster under the lease?"] {
         let mut tui = search(query);
-        tui.shows("Nearest questions").shows("What is a lease?");
+        tui.shows("Closest matches").shows("What is a lease?");
         tui.app.set_input_text("");
         tui.shows("Type a question");
     }

@@ -180,9 +180,9 @@ fn no_message_vanishes_with_five_acceptors() {
 #[test]
 fn drop_prompt_says_that_it_drops_only_the_oldest_message_of_a_shared_label() {
     let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 put k a");
-    tui.press("d").does_not_show("only its oldest").press("esc");
+    tui.press("d").does_not_show("the oldest is picked").press("esc");
     tui.apply("propose L0 2 put k b; propose L0 3 put k c");
-    tui.press("d").shows("only its oldest");
+    tui.press("d").shows("the oldest is picked");
 }
 
 #[test]

@@ -84,7 +84,7 @@ const OTHER_BINDINGS: &[KeyBinding] = {
         bind(Key::End,      Go(Move::Last),                 Step,     "last step",      "last step or page"),
         bind(Char('j'),     Open(Menu::Jump),               Step,     "jump",           "jump to a step"),
         bind(Char('z'),     Go(Move::StartOver),            Step,     "start over",     "start over"),
-        bind(Char('H'),     Go(Move::Hint),                 General,  "hint",           "hint, then a step"),
+        bind(Char('H'),     Go(Move::Hint),                 General,  "hint",           "get a hint"),
         bind(Char('g'),     AppCommand::Autoplay,           Play,     "autoplay",       "autoplay, pause"),
         bind(Char('+'),     AppCommand::Faster,             Play,     "faster",         "faster"),
         bind(Char('='),     AppCommand::Faster,             Play,     "faster",         ""),

@@ -227,7 +227,7 @@ const PARTITION: TargetedCommand = TargetedCommand {
     group: KeyGroup::Network,
     label: "partition",
     help: "make a partition",
-    explanation: "New messages between the two sides are lost. Those in flight wait until <kbd>h</kbd>.",
+    explanation: "New messages across a partition are lost. Older ones wait until it heals.",
     question: "Which nodes are on one side?",
     targets: Targets::PartitionSide,
 };

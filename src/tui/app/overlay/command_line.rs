@@ -87,7 +87,8 @@ impl CommandLine {
     pub(super) const fn usage_hint(&self) -> &'static str {
         match self.purpose {
             LinePurpose::Actions => {
-                "Type actions, or reach, preempt, save, help or quit. Separate the actions with semicolons: put k1 v1; crash A2; elect L1; deliver all."
+                "Type an action, or one of the words reach, preempt, save, help or quit. Separate \
+                 actions with semicolons: put k1 v1; crash A2; elect L1; deliver all."
             }
             LinePurpose::Submit(_) => {
                 "Submit a command: put KEY VALUE, get KEY or append KEY VALUE. Type your own, or press <kbd>Enter</kbd> to take the suggestion."

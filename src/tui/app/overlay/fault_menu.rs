@@ -69,9 +69,7 @@ impl FaultMenu {
         };
         let advice = why_disabled.as_deref().or(self.rule_of_task.as_deref()).unwrap_or(
             match binding.scope {
-                KeyScope::Screen => {
-                    "Type its key, then the target. This key also works without the menu."
-                }
+                KeyScope::Screen => "Type its key, which also works without this menu.",
                 KeyScope::FaultMenu => "Type its key, then the target.",
             },
         );
@@ -92,7 +90,7 @@ const fn explanation_of(command: &AppCommand) -> &'static str {
             "Preempted leaders retry at once, so they keep preempting each other."
         }
         AppCommand::StartRivalCommands => {
-            "Two leaders want different commands. The new one must propose the old one's."
+            "Two leaders want different commands in one slot, and one takes over."
         }
         AppCommand::Open(Menu::Bugs) => {
             "Turns off one rule of Paxos, so that you can see what it is for."

@@ -232,8 +232,8 @@ fn reconfiguration_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
         OptionRow::new(
             "Reconfigure",
             change.map_or_else(|| "no".to_owned(), |change| change.to_string()),
-            "Replaces one acceptor, adds all standbys, or removes two. Decided in slot s, the \
-             change takes effect at slot s + window.",
+            "Replaces one acceptor, adds all standbys, or removes up to two acceptors. A change \
+             decided in slot s takes effect at slot s + window.",
             adjust_reconfiguration,
         ),
     ];
@@ -349,8 +349,8 @@ fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
         OptionRow::new(
             "Ping every",
             format_millis(timing.ping_interval),
-            "The time between a passive leader's pings to its rival. The timeout should cover \
-             several, so that a lost ping doesn't start an election.",
+            "The time between a passive leader's pings to its rival. The timeout should be several \
+             times this, so that a lost ping doesn't start an election.",
             duration_preset_adjuster(|values| &mut values.timing.ping_interval, PING_PRESETS_MS),
         ),
     ]

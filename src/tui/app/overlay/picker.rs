@@ -271,7 +271,7 @@ impl Picker {
         } else if self.has_unmatched_filter() {
             "No match. Try other words"
         } else if self.is_searched_by_question && self.has_filter_matches() {
-            "Nearest questions"
+            "Closest matches"
         } else {
             &self.title
         }

@@ -290,7 +290,7 @@ impl TargetPrompt {
             (Targets::PartitionSide, InputDevice::Touch) => "Tap their names.",
         };
         let note = if has_shared_label && !self.messages.is_empty() {
-            " A shared label gives only its oldest."
+            " In a group, the oldest is picked."
         } else {
             ""
         };

@@ -294,7 +294,7 @@ impl SlotStrip<'_> {
             {
                 let slots = join_with_and(group.map(|(slot, _)| format!("slot {slot}")));
                 let acceptors = join_with_and(context.acceptors_of(configuration).iter());
-                sentences.push(format!("For {slots}, {id} names the acceptors {acceptors}."));
+                sentences.push(format!("For {slots}, {id} uses the acceptors {acceptors}."));
             }
         }
         sentences

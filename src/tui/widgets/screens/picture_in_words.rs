@@ -115,7 +115,7 @@ fn badge_in_words(node: &ProcessBox) -> Option<&'static str> {
         NodeBadge::Scouting => "in phase 1",
         NodeBadge::Preempted => "preempted",
         NodeBadge::Standby => "standby",
-        NodeBadge::Retired => "of an old configuration",
+        NodeBadge::Retired => "in an old configuration",
     })
 }
 

@@ -178,7 +178,7 @@ fn current_run_question_entries(scene_input: &SceneInput<'_>) -> Vec<PickerEntry
     );
     entries.push(
         PickerEntry::new("What is the pseudocode of each role?", Menu::Pseudocode.into())
-            .with_detail("Enter lists it. Each line leads to a run that shows why it is needed.")
+            .with_detail("Enter lists the pseudocode. Open any line to see why it is needed.")
             .with_keywords("code listing algorithm"),
     );
     entries.into_iter().map(|entry| entry.with_group(CURRENT_RUN_GROUP)).collect()
@@ -214,7 +214,9 @@ fn reachability_questions(scene_input: &SceneInput<'_>) -> Vec<PickerEntry> {
         .map(|goal| {
             PickerEntry::new(format!("Can it happen that {}?", goal.text), AppCommand::Search(goal))
                 .with_group(SEARCH_GROUP)
-                .with_detail("Enter searches for a run from here that gets there.")
+                .with_detail(
+                    "Enter searches for a way to make this happen, starting from the current step.",
+                )
         });
     let example = example_reach_query(scene_input.run.world().cluster());
     let own_question = PickerEntry::new(format!("Type: {example}"), Menu::Reach.into())
@@ -222,8 +224,9 @@ fn reachability_questions(scene_input: &SceneInput<'_>) -> Vec<PickerEntry> {
         .with_keywords("acceptors state possible exam happen")
         .with_phrasings(vec!["Can this happen?".to_owned()])
         .with_detail(
-            "Can the acceptors be in this state? It gives the ballot and command of each one's \
-             highest pvalue for the first slot.\n\nEnter lets you type your own question.",
+            "Can the acceptors be in this state? The example lists each acceptor with the ballot \
+             and command of its highest pvalue for the first slot.\n\nEnter lets you type your own \
+             question.",
         );
     entries.chain([own_question]).collect()
 }

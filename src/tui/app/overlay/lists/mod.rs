@@ -96,7 +96,7 @@ fn format_age(seconds: u64) -> String {
 
 /// Returns Markdown that says where `run` was left, and lists its captions.
 fn describe_run(run: &SavedRun) -> String {
-    let mut text = format!("Left at step {}", run.step);
+    let mut text = format!("At step {}", run.step);
     if run.action_count > run.step as usize {
         text += &format!(" ({} recorded)", run.action_count);
     }
@@ -115,7 +115,7 @@ pub(crate) fn delete_run_picker(run: &SavedRun) -> Picker {
     confirmation_picker(
         &format!("Delete \"{}\"?", run.label()),
         ("No, keep it", AppCommand::ReturnToSavedRuns),
-        ("Yes, delete it for good", delete),
+        ("Yes, delete it permanently", delete),
     )
 }
 
