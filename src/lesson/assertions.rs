@@ -24,7 +24,7 @@ pub(super) enum AssertionError {
     InvalidSlot(String),
     #[error("`{0}` is not a number or a range: expected one such as `0` or `2.5 to 3`")]
     InvalidRange(String),
-    #[error("`{0}` is not a figure or a field{1}")]
+    #[error("`{0}` is not a measurement or a field{1}")]
     NoSuchMeasurement(String, String),
     #[error(transparent)]
     NoSuchProcess(SetupError),

@@ -96,7 +96,7 @@ fn shell_examples_succeed() {
 #[test]
 fn documented_count_of_results_passes_on_no_control_characters() {
     let dir = tempdir().unwrap();
-    let line = "roles/6, wrong at the first try: Who is active?";
+    let line = "roles/6, wrong on the first try: Who is active?";
     let results = ["\n", "\r\n", "<br>", "\x1b[2J\n"].map(|ending| format!("{line}{ending}"));
     fs::create_dir(dir.path().join("results")).unwrap();
     fs::write(dir.path().join("results/all.txt"), results.concat()).unwrap();

@@ -258,7 +258,7 @@ fn task_that_needs_a_message_without_a_number_key_is_rejected() {
             kind: Task(goal: BallotNum("A2", "0.1"), allow: [deliver], hints: ["Deliver."],
                 solution: ["deliver L1>A2"]))])"#;
     let error = error_text(text);
-    assert!(error.contains("needs a message that has no digit"), "{error}");
+    assert!(error.contains("` has no digit, because"), "{error}");
 }
 
 /// Asserts that the first error in a page with `fields` is at the `^` in them, and has `advice`.

@@ -379,7 +379,7 @@ test("with full storage, a deleted run stays deleted and makes room for an answe
   await page.reload()
   await waitForText(page, "6 of")
   await press(page, "End")
-  await waitForText(page, "at the first try")
+  await waitForText(page, "on the first try")
   assert.deepEqual(await storedRunKeys(page), [])
 })
 

@@ -238,9 +238,9 @@ fn result_can_be_copied_after_a_reload_and_from_a_bookmark() {
     assert_eq!(tab.response.screen.result, None);
     tab.press("end");
     let report = "Test lesson: done\n\
-                  1 question: 1 wrong at the first try\n\
+                  1 question: 1 wrong on the first try\n\
                   2 tasks: 2 solved with steps shown\n\
-                  fixture/1, wrong at the first try: Who is active? (answered: Only L1.)\n\
+                  fixture/1, wrong on the first try: Who is active? (answered: Only L1.)\n\
                   fixture/2, solved with steps shown: First task\n\
                   fixture/3, solved with steps shown: Second task\n";
     for tab in [tab.reload(), browser.open("#fixture"), tab] {

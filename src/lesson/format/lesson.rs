@@ -263,8 +263,8 @@ impl Lesson {
         let mut titles = BTreeSet::new();
         for (index, page) in self.pages.iter().enumerate() {
             if page.is_exercise() && !titles.insert(page.title.as_str()) {
-                let message =
-                    "an earlier question or task has this title, under which the work is saved";
+                let message = "an earlier question or task has the same title; choose \
+                               another, because students' work is saved by title";
                 return Err(Self::page_field_path(index).join_field("title").error(message));
             }
         }

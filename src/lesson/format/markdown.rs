@@ -72,7 +72,7 @@ pub(crate) enum MarkdownProblem {
     Math,
     #[error(
         "this is read as part of the line above; if it starts a list or code, put a blank line \
-         before it and indent all lines after the first equally, and otherwise break the line \
+         before it and indent all lines after the first equally; otherwise, break the line \
          elsewhere"
     )]
     RunOnBlock,

@@ -98,7 +98,7 @@ fn later_sitting_gets_the_authors_solution_and_keeps_the_result() {
     morning.press("c A 1 r A 1 c A 2 r A 2").apply("deliver L0>A2 p1a").apply("deliver L0>A2 p2a");
     let mut afternoon = in_a_later_sitting(morning.shows("SOLVED"));
     assert_page_down_plays_the_authors_solution(afternoon.enter("j", "Get Ann chosen too"));
-    afternoon.press("end").shows("1 solved alone");
+    afternoon.press("end").shows("1 solved without help");
 }
 
 #[test]

@@ -36,18 +36,18 @@ fn play(tui: &mut Tui, keys: &str) {
 #[test]
 fn result_says_how_each_question_and_task_went() {
     for (page, keys, outcome) in [
-        (QUESTION_PAGE, "right", "right at the first try"),
-        (QUESTION_PAGE, "right left wrong", "right at the first try"),
-        (QUESTION_PAGE, "> < right", "right at the first try"),
-        (QUESTION_PAGE, "wrong right", "wrong at the first try"),
-        (QUESTION_PAGE, "wrong z right", "wrong at the first try"),
+        (QUESTION_PAGE, "right", "right on the first try"),
+        (QUESTION_PAGE, "right left wrong", "right on the first try"),
+        (QUESTION_PAGE, "> < right", "right on the first try"),
+        (QUESTION_PAGE, "wrong right", "wrong on the first try"),
+        (QUESTION_PAGE, "wrong z right", "wrong on the first try"),
         (QUESTION_PAGE, "page-down", "answer shown"),
         (QUESTION_PAGE, "page-down left right", "answered after seeing"),
         (QUESTION_PAGE, "page-down left wrong", "answered after seeing"),
-        (QUESTION_PAGE, "wrong space left right", "wrong at the first try"),
-        (QUESTION_PAGE, "> left right", "right at the first try"),
-        (TASK_PAGE, "solve", "solved alone"),
-        (TASK_PAGE, "solve left H H", "solved alone"),
+        (QUESTION_PAGE, "wrong space left right", "wrong on the first try"),
+        (QUESTION_PAGE, "> left right", "right on the first try"),
+        (TASK_PAGE, "solve", "solved without help"),
+        (TASK_PAGE, "solve left H H", "solved without help"),
         (TASK_PAGE, "H > < solve", "solved with hints"),
         (TASK_PAGE, "H H", "solved with steps shown"),
         (TASK_PAGE, "page-down", "solved with steps shown"),
@@ -208,7 +208,7 @@ fn result_survives_a_restart() {
     _ = reopened.app.open(lesson.unwrap());
     assert_eq!(reopened.text(), tui.text());
     play(&mut reopened, "1 right end 2 solve end");
-    reopened.shows("1 wrong at the").shows("1 solved with hints");
+    reopened.shows("1 wrong on the").shows("1 solved with hints");
 }
 
 /// Returns a lesson whose only question has the answers `right` and `wrong`.
@@ -224,11 +224,11 @@ fn quiz_with_key(right: &str, wrong: &str) -> Arc<Lesson> {
 fn answer_is_graded_by_the_lesson_as_it_is_now() {
     for (answer, (right, wrong), outcome) in [
         // The key is corrected.
-        ("Two.", ("Two.", "Three."), "right at the first try: Q"),
-        ("Three.", ("Two.", "Three."), "wrong at the first try: Q (answered: Three.)"),
+        ("Two.", ("Two.", "Three."), "right on the first try: Q"),
+        ("Three.", ("Two.", "Three."), "wrong on the first try: Q (answered: Three.)"),
         // A choice is reworded.
-        ("Three.", ("3.", "Two."), "right at the first try: Q"),
-        ("Two.", ("Three.", "2."), "wrong at the first try: Q (answered: Two.)"),
+        ("Three.", ("3.", "Two."), "right on the first try: Q"),
+        ("Two.", ("Three.", "2."), "wrong on the first try: Q (answered: Two.)"),
     ] {
         let mut tui = Tui::lesson(&quiz_with_key("Three.", "Two."));
         // Looking at the key afterward must not count against the student.
@@ -366,7 +366,7 @@ fn result_names_the_first_wrong_answer_and_fits_even_if_all_were_wrong() {
         if answers.is_empty() {
             continue;
         }
-        let screen = tui.press("end").shows(" wrong at the first try\n").text();
+        let screen = tui.press("end").shows(" wrong on the first try\n").text();
         let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
         for answer in answers {
             let answer = answer.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -412,9 +412,9 @@ fn shell_command_in_the_teaching_guide_counts_results_in_plain_text_csv_and_html
         let mut lines: Vec<_> = output.lines().map(str::trim_start).collect();
         lines.sort_unstable();
         let expected = [
-            "1 test/1, right at the first try: Is 0.0 ‹ 0.1?",
-            "1 test/1, wrong at the first try: Is 0.0 ‹ 0.1? (answered: No, they tie)",
-            "2 test/1, wrong at the first try: Is 0.0 ‹ 0.1? (answered: No, '0.1' is older)",
+            "1 test/1, right on the first try: Is 0.0 ‹ 0.1?",
+            "1 test/1, wrong on the first try: Is 0.0 ‹ 0.1? (answered: No, they tie)",
+            "2 test/1, wrong on the first try: Is 0.0 ‹ 0.1? (answered: No, '0.1' is older)",
         ];
         assert_eq!(lines, expected, "{texts:?}");
     }
