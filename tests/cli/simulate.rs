@@ -159,9 +159,9 @@ fn saved_simulation_gives_the_same_figures_and_refuses_other_settings() {
     let simulate = |flags| paxoscope(directory.path(), &arguments(flags));
     let original = simulate("--seconds 2 --loss 5 --save run.ron");
     assert_eq!(simulate("run.ron"), original);
-    assert!(simulate("run.ron --loss 0").err.contains("has its timing already"));
+    assert!(simulate("run.ron --loss 0").err.contains("is already timed"));
     assert!(simulate("run.ron --window 1").err.contains("`--window` can't change"));
-    assert!(simulate("run.ron --seconds 1").err.contains("takes 2 s already"));
+    assert!(simulate("run.ron --seconds 1").err.contains("already lasts 2 s"));
     assert_eq!(simulate("run.ron --seconds 3").code, Some(0));
     assert!(simulate("--seconds 1 --save -").out.ends_with(")\n"));
     assert!(!simulate("--seconds 1 --save -").out.contains("Elections"));

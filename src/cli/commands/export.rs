@@ -106,11 +106,11 @@ enum ExportError {
     Log(#[from] UnsupportedReconfiguration),
     #[error("no acceptor has voted by this step")]
     NoVotes,
-    #[error("nothing that a log records has happened by this step")]
+    #[error("there are no events to log by this step")]
     NoEvents,
-    #[error("this page has no such picture; export its text with --view screen")]
+    #[error("this page has nothing to draw in this view; export its text with --view screen")]
     EmptyFigure,
-    #[error("no step has been taken by then, so there is no sequence diagram")]
+    #[error("no step has been taken at this point, so there is no sequence diagram")]
     NoSteps,
     #[error(
         "--step and --end-step are in different runs of the lesson, and a sequence diagram shows \

@@ -209,8 +209,8 @@ fn reason_not_to_replace(path: &Path) -> Option<&'static str> {
     }
     match file_io::read_text(path) {
         Ok(text) if Scenario::parse("", &text).is_ok() => None,
-        Ok(text) if is_lesson_source(&text) => Some("is a lesson, which a run never replaces"),
-        Ok(_) | Err(_) => Some("exists, and holds something other than a run"),
+        Ok(text) if is_lesson_source(&text) => Some("is a lesson, and can't be replaced by a run"),
+        Ok(_) | Err(_) => Some("already exists, and is not a saved run"),
     }
 }
 

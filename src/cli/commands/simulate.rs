@@ -143,14 +143,13 @@ impl Args {
             return Clock::new(settings, run.world()).map_err(|error| error.to_string());
         };
         if !self.timing.settings().is_empty() {
-            let message =
-                "this run has its timing already; leave out the seed and the timing flags";
+            let message = "this run is already timed; leave out the seed and the timing flags";
             return Err(message.to_owned());
         }
         if self.seconds.is_some_and(|seconds| seconds < clock.now()) {
             let length = seconds(clock.now());
             return Err(format!(
-                "this run takes {length} s already; `--seconds` can only extend it"
+                "this run already lasts {length} s; `--seconds` can only extend it"
             ));
         }
         Ok(clock.clone())

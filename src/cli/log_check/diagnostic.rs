@@ -240,8 +240,8 @@ impl LogRule {
                 "a command chosen in several slots is applied only in the first (PMMC figure 1)"
             }
             Self::ResumeAfterChosen => {
-                "a replica's state results from the commands chosen for all slots below its next \
-                 one (PMMC invariants R2 and R3)"
+                "a replica resumes at a slot only if every lower slot has a chosen command (PMMC \
+                 invariants R2 and R3)"
             }
         }
     }
@@ -250,8 +250,8 @@ impl LogRule {
     const fn usual_causes(self) -> &'static str {
         match self {
             Self::PromiseNotBelowBallot | Self::VoteNotBelowBallot => {
-                "comparing ballots wrongly, not raising the ballot on a vote, or forgetting the \
-                 ballot in a restart"
+                "comparing ballots incorrectly, not raising the ballot on a vote, or forgetting \
+                 the ballot in a restart"
             }
             Self::ReportsOnlyOwnVotes => {
                 "storing a p2a that was rejected, or changing the ballot of a stored pvalue"
@@ -279,7 +279,8 @@ impl LogRule {
                  counting a rejection"
             }
             Self::PromisesCoverSlot => {
-                "taking a garbage-collected slot for a free one, because the p1b has no vote for it"
+                "mistaking a garbage-collected slot for a free one, because the p1b has no vote \
+                 for it"
             }
             Self::HighestReportedCommand => {
                 "preferring the leader's own proposal, merging the p1b replies without comparing \

@@ -119,8 +119,8 @@ impl QuorumCheck<'_> {
         let (name, ballot) = (sanitize_node_name(&proposal.node), proposal.ballot);
         let message = format!("{name} proposes in ballot {ballot}, which no acceptor has promised");
         let causes = "skipping phase 1, not logging the promises, or counting stale p1b replies";
-        let help = "only the lowest ballot of all may skip phase 1; if this is that ballot, log \
-                    each acceptor's promise of it right after `cluster`";
+        let help = "only the lowest ballot of all may skip phase 1; if this is that ballot, log a \
+                    promise for it from each acceptor right after `cluster`";
         let error = LogError::violation_with_causes(LogRule::QuorumOfPromises, message, causes)
             .with_offending_span(line.field_span("ballot"))
             .with_note(NoteKind::Help, help);

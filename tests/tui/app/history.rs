@@ -574,7 +574,7 @@ fn assert_subcommands_read(file: &str, run: &RunTree) {
     at_end.jump_to_end();
     let seconds = at_end.clock().map_or(0, |clock| clock.now().as_secs()) + 1;
     let simulated = pipe(file, &format!("simulate - --seconds {seconds} --loss 10"));
-    let refuses_timing = simulated.err.contains("has its timing already");
+    let refuses_timing = simulated.err.contains("is already timed");
     assert_eq!(refuses_timing, at_end.clock().is_some(), "{simulated:?}\n{file}");
     let simulated = pipe(file, &format!("simulate - --seconds {seconds}"));
     let verdict = simulated.out.lines().find_map(|line| line.strip_prefix("Invariants"));

@@ -100,8 +100,10 @@ fn read_progress(path: &Path) -> Result<SaveData, FileError> {
     let progress = LessonProgress::parse(&file, &file_io::read_text(path)?)?;
     let name = progress_file_name(&progress.lesson);
     if !path.ends_with(&name) {
-        let message =
-            format!("this copy is ignored, because only {name} counts; move it elsewhere");
+        let message = format!(
+            "this copy is ignored, because the lesson's progress is read only from {name}; \
+             move the copy elsewhere"
+        );
         return Err(FileError::new(&file, None, message));
     }
     Ok(SaveData::LessonProgress(progress))

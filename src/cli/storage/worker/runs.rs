@@ -89,7 +89,7 @@ impl Worker {
         if baseline == Some(fs::read(path)?) {
             return Ok(());
         }
-        self.move_to_backup(path, "Another program has changed the file of this run")
+        self.move_to_backup(path, "Another program has changed this run's file")
     }
 
     /// Takes the lock of `run` without waiting, unless this window already holds it.
