@@ -31,15 +31,15 @@ pub(crate) struct Args {
     #[arg(value_name = "FILE|LESSON")]
     name: String,
     /// File to write, or `-` for standard output. An .svg file that this command
-    /// wrote earlier is replaced, but no other file is
+    /// wrote earlier is replaced. Any other existing file is kept
     #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
     /// Output format
     #[arg(long, value_enum, default_value_t = ExportFormat::Svg)]
     format: ExportFormat,
-    /// Export the state after N steps of a run, or N key presses of a lesson,
-    /// where the whole solution of a task counts as one
-    /// [default: the run's saved step or else its last, or the first page]
+    /// Export the state after N steps of a run, or N key presses of a lesson.
+    /// The whole solution of a task counts as one key press
+    /// [default: a run's saved or last step, or the start of a lesson or page]
     #[arg(long, value_name = "N", verbatim_doc_comment)]
     step: Option<usize>,
     /// Export the steps from --step to step N, as an animation or as one

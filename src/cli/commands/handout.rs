@@ -37,11 +37,11 @@ pub(crate) struct Args {
     ///   log-format  the log format that `check-log` reads, with logging helpers
     #[arg(value_name = "LESSON", verbatim_doc_comment)]
     name: String,
-    /// Omit speaker notes, and what follows a quiz question or a task on its page
+    /// Omit speaker notes, answers to questions, and hints and solutions for tasks
     #[arg(long)]
     no_answers: bool,
     /// File to write, or `-` for standard output. An .html file that this command
-    /// wrote earlier is replaced, but no other file is
+    /// wrote earlier is replaced. Any other existing file is kept
     #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
 }

@@ -252,7 +252,7 @@ pub(crate) struct SlidesArgs {
     /// Slide to start at, or your own deck, such as mine.ron or mine.ron/5
     #[arg(value_name = "SLIDE|FILE", default_value = "1")]
     start: String,
-    /// Show speaker notes for the slides or the lesson in another window
+    /// Show speaker notes for the slides or lesson that another window has open
     #[arg(long, conflicts_with = "start")]
     notes: bool,
 }

@@ -24,7 +24,7 @@ const MAX_FILE_NAME_CHARS_IN_ID: usize = 20;
 pub(crate) struct Args {
     /// File to create, or `-` for standard output (never overwrites)
     file: PathBuf,
-    /// Saved run to make a lesson of, with pages for its captions and milestones;
+    /// Saved run to turn into a lesson, with pages for its captions and milestones;
     /// or a lesson to copy, such as `slides` [default: a commented template]
     #[arg(long, value_name = "RUN.ron|LESSON", verbatim_doc_comment)]
     from: Option<String>,

@@ -35,8 +35,8 @@ const REDIRECTED_PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// A saved run, or a scenario with a timetable; see `paxoscope formats`. Unless the run is
-    /// timed already, the flags replace its settings at 0 s
+    /// A saved run, or a scenario with a timetable; see `paxoscope formats`. The timing flags
+    /// override the file's initial settings, but can't be used with a saved timed run
     #[arg(value_name = "FILE", conflicts_with = "ClusterArgs")]
     file: Option<PathBuf>,
     #[command(flatten)]

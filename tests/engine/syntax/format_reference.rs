@@ -52,7 +52,7 @@ fn example_scenario_runs() {
 fn example_timetable_runs() {
     let reference = reference();
     let section = &reference[reference.find("# Timetables").unwrap()..];
-    let example = section.find("Scenario(").unwrap()..section.find("\nA line has").unwrap();
+    let example = section.find("Scenario(").unwrap()..section.find("\nEach line starts").unwrap();
     let scenario = Scenario::parse("reference", &section[example]).unwrap();
     run_from_scenario(&scenario).unwrap();
 }
