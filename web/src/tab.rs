@@ -283,7 +283,8 @@ impl Tab {
                     self.report(EffectOutcome::RunDeleted(name));
                 }
                 Effect::WriteFile { path: name, contents: text, .. } => {
-                    let notice = format!("Downloaded {name}. \"Open a file\" opens it again.");
+                    let notice =
+                        format!("Downloaded {name}. To open it later, use \"Open a file\".");
                     self.report(EffectOutcome::FileWritten { path: name.clone(), notice });
                     self.response.download = Some(Download { name, text });
                 }
@@ -409,10 +410,8 @@ impl Tab {
 
     /// Responds with a link to what is on screen. A run too long for a link is downloaded instead.
     fn share(&mut self) -> Result<(), Box<dyn Error>> {
-        let session = self
-            .app
-            .session()
-            .ok_or("Open a lesson or the sandbox first. The link will lead there.")?;
+        let session =
+            self.app.session().ok_or("First open the lesson or the run that you want to share.")?;
         let lesson = session.frame().map(|frame| &frame.lesson);
         if let Some(lesson) = lesson.filter(|lesson| !built_in_lessons().contains(lesson)) {
             let link = Link::File(lesson.source().to_owned());

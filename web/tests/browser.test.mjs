@@ -100,7 +100,7 @@ async function openWithPolicy(policy) {
 for (const policy of ["default-src 'self'", "script-src 'self' 'unsafe-inline'", "style-src 'self'", "sandbox"]) {
   test(`with the policy ${policy}, the page says that the site may block it`, async () => {
     const page = await openWithPolicy(policy)
-    await waitForText(page, "This site may block it", "#status")
+    await waitForText(page, "This site may be blocking it", "#status")
     assert(!await page.isVisible("#description"))
   })
 }
