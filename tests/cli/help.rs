@@ -18,6 +18,11 @@ fn format_reference_is_printed_by_formats_and_by_its_help() {
 }
 
 #[test]
+fn help_of_lesson_says_how_to_hand_in_a_result() {
+    assert!(stdout_of(&["lesson", "--help"]).contains("To hand in a result"));
+}
+
+#[test]
 fn top_level_help_fits_80_columns() {
     let text = stdout_of(&["--help"]);
     // The last line is the data directory, which can have any length.
