@@ -1,27 +1,39 @@
 //! Checks the README and the user's guide: their examples work as printed, and no link is dead.
+//!
+//! An example in the guide is tested if it has one of these forms:
+//!
+//! - A numbered list that begins with "Run `paxoscope …`" is played key by key. Its other code
+//!   spans are the keys to press or the text to type, and whatever it puts between quotation marks
+//!   must be on the screen at that point. See [`follow_instructions`].
+//! - A `console` block has a command after `$`, and then its output. A last line of `...` stands
+//!   for the rest of the output.
+//! - Any other `paxoscope` command must succeed. The commands can use the files that the numbered
+//!   lists save, and the blocks of code that are introduced with "Save it as".
+//! - A `text` block that begins with `:` has a question for the model checker, and then its answer.
+//! - A block that begins with `Page(` must be a valid third page of the guide's example lesson.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use itertools::Itertools;
-use paxoscope::tui::app::{Session, key_help_rows};
-use tempfile::tempdir;
+use paxoscope::lesson::split_page_suffix;
+use paxoscope::tui::app::{ContentLibrary, Effect, Key, Session, key_help_rows};
+use tempfile::{TempDir, tempdir};
 
 use crate::common::binary::paxoscope;
-use crate::common::screen::Tui;
+use crate::common::guide::{
+    CodeBlock, code_blocks, example_lesson_pages, example_lesson_with, guide_pages, markdown_files,
+    numbered_lists,
+};
+use crate::common::screen::{Tui, lesson};
 
 fn read(file: impl AsRef<Path>) -> String {
     fs::read_to_string(file).unwrap()
 }
 
-fn markdown_files(root: &Path, directories: &[&str]) -> Vec<PathBuf> {
-    directories
-        .iter()
-        .flat_map(|directory| fs::read_dir(root.join(directory)).unwrap())
-        .map(|entry| entry.unwrap().path())
-        .filter(|file| file.extension().is_some_and(|extension| extension == "md"))
-        .sorted()
-        .collect()
+fn blocks_in_language(language: &str) -> Vec<CodeBlock> {
+    let blocks = guide_pages().into_iter().flat_map(code_blocks);
+    blocks.filter(|block| block.language == language).collect()
 }
 
 /// Returns the code spans and the lines of code in `text`.
@@ -34,8 +46,7 @@ fn on_one_line(text: &str) -> String {
 }
 
 fn documented_lines_starting_with(prefix: &str) -> Vec<String> {
-    let guide = markdown_files(Path::new("."), &["docs"]);
-    let text = read("README.md") + &guide.iter().map(read).join("\n");
+    let text = read("README.md") + &guide_pages().iter().map(read).join("\n");
     let download = read("docs/download.txt");
     let indented =
         download.lines().filter_map(|line| line.strip_prefix("    ./")?.split("  ").next());
@@ -49,88 +60,102 @@ fn documented_lines_starting_with(prefix: &str) -> Vec<String> {
     commands
 }
 
-#[test]
-fn colon_examples_can_be_pasted_whether_or_not_the_prompt_is_open() {
-    for (line, keys) in documented_lines_starting_with(":").iter().cartesian_product(["", ":"]) {
-        let mut tui = Tui::of(Session::default_sandbox());
-        tui.enter(keys, line);
-        assert!(!tui.app.was_last_input_refused(), "{}", tui.text());
-        if line.contains("reach") {
-            let verdict = tui.verdict_or_error();
-            assert!(verdict.starts_with("Yes") || verdict.starts_with("No."), "{verdict}");
+/// Plays the instructions in `text`, whose code spans are keys to press or text to type.
+///
+/// A key can be followed by "twice", or by a count such as "three times". The words "Wait five
+/// seconds" advance the clock. Text between quotation marks is asserted to be on the screen.
+fn follow_instructions(tui: &mut Tui, text: &str) {
+    let mut parts = text.split('`');
+    wait_and_check_quotations(tui, parts.next().unwrap());
+    for (input, prose) in parts.tuples() {
+        for _ in 0..repeat_count(prose) {
+            press_or_type(tui, input);
+        }
+        wait_and_check_quotations(tui, prose);
+    }
+}
+
+/// Returns how often to press the key that `prose` follows.
+fn repeat_count(prose: &str) -> usize {
+    let counts = [(" twice", 2), (" three times", 3), (" four times", 4), (" five times", 5)];
+    let count = counts.into_iter().find(|(words, _)| prose.starts_with(words));
+    count.map_or(1, |(_, count)| count)
+}
+
+fn press_or_type(tui: &mut Tui, input: &str) {
+    let keys = match input.parse::<Key>() {
+        Ok(key) => vec![key],
+        Err(_) => input.chars().map(Key::Char).collect(),
+    };
+    for key in keys {
+        tui.press(&key.to_string());
+        assert!(!tui.app.was_last_input_refused(), "{input} was refused:\n{}", tui.text());
+    }
+}
+
+fn wait_and_check_quotations(tui: &mut Tui, prose: &str) {
+    if prose.contains("Wait five seconds") {
+        for _ in 0..50 {
+            tui.wait(100);
         }
     }
-}
-
-#[test]
-fn shell_examples_succeed() {
-    let dir = tempdir().unwrap();
-    let guide = read("docs/writing-lessons.md");
-    let example = guide.split("```").find_map(|block| block.strip_prefix("ron")).unwrap();
-    for run in ["example.ron", "run.ron", "failover.ron", "FILE"] {
-        fs::write(dir.path().join(run), example).unwrap();
-    }
-    paxoscope(dir.path(), &["export", "run.ron", "--format", "log", "-o", "run.log"]);
-    paxoscope(dir.path(), &["new-lesson", "week5.ron"]);
-    for line in documented_lines_starting_with("paxoscope ") {
-        let command = line.split(['#', '>', '|']).next().unwrap();
-        let mut arguments = command.split_whitespace().skip(1).collect_vec();
-        match arguments[..] {
-            // The guide mentions these subcommands without arguments, and `--notes` needs a
-            // terminal.
-            ["check" | "check-log" | "export" | "handout"] | [.., "--notes"] => {
-                arguments.push("--help");
-            }
-            ["new-lesson", file, ..] => _ = fs::remove_file(dir.path().join(file)),
-            ["slides" | "lesson" | "sandbox" | "--ascii" | "--mouse" | "run.ron", ..] => {
-                arguments.push("--plain");
-            }
-            _ => {}
-        }
-        let output = paxoscope(dir.path(), &arguments);
-        assert_eq!(output.code, Some(0), "{line}: {}", output.err);
+    for quotation in prose.split('"').skip(1).step_by(2) {
+        let screen = tui.text();
+        assert!(on_one_line(&screen).contains(quotation), "{quotation:?} is missing:\n{screen}");
     }
 }
 
-#[cfg(unix)]
-#[test]
-fn documented_count_of_results_passes_on_no_control_characters() {
-    let dir = tempdir().unwrap();
-    let line = "roles/6, wrong on the first try: Who is active?";
-    let results = ["\n", "\r\n", "<br>", "\x1b[2J\n"].map(|ending| format!("{line}{ending}"));
-    fs::create_dir(dir.path().join("results")).unwrap();
-    fs::write(dir.path().join("results/all.txt"), results.concat()).unwrap();
-    let guide = read("docs/teaching.md");
-    let command = guide.lines().find(|line| line.starts_with("grep ")).unwrap();
-    let output =
-        std::process::Command::new("sh").args(["-c", command]).current_dir(&dir).output().unwrap();
-    assert_eq!(String::from_utf8_lossy(&output.stdout).trim(), format!("4 {line}"));
+/// Returns the app as `paxoscope` starts it with these `arguments`.
+fn start_app(arguments: &str) -> Tui {
+    let (id, page) = match arguments.split_once(' ') {
+        None if arguments == "sandbox" => return Tui::of(Session::default_sandbox()),
+        Some(("slides", page)) => ("slides", page.parse().ok()),
+        Some(("lesson", name)) => split_page_suffix(name),
+        _ => panic!("an example can't start with `paxoscope {arguments}`"),
+    };
+    let mut session = Session::resume_lesson(&lesson(id), &ContentLibrary::default()).unwrap();
+    assert!(session.go_to_page(page.unwrap_or(1)));
+    Tui::of(session)
 }
 
-#[test]
-fn documented_timetable_can_be_simulated() {
-    let dir = tempdir().unwrap();
-    let guide = read("docs/timed-mode.md");
-    let example = guide.split("```").find_map(|block| block.strip_prefix("ron")).unwrap();
-    fs::write(dir.path().join("run.ron"), example).unwrap();
-    let output = paxoscope(dir.path(), &["simulate", "run.ron"]);
-    assert_eq!(output.code, Some(0), "{}", output.err);
+/// Plays each key-by-key example on `page`, and returns the apps in their final states.
+fn play_examples(page: impl AsRef<Path>) -> Vec<Tui> {
+    let mut apps = Vec::new();
+    for list in numbered_lists(page) {
+        let Some(rest) = list.strip_prefix("Run `paxoscope ") else {
+            let has_keys = list.to_lowercase().contains("press `");
+            assert!(!has_keys, "this example doesn't say how to start Paxoscope: {list}");
+            continue;
+        };
+        let (arguments, instructions) = rest.split_once('`').unwrap();
+        let mut tui = start_app(arguments);
+        follow_instructions(&mut tui, instructions);
+        apps.push(tui);
+    }
+    apps
 }
 
-#[test]
-fn model_checker_gives_the_documented_verdicts() {
-    let page = read("docs/model-checker.md");
-    let examples =
-        page.split("```").filter_map(|block| block.strip_prefix("text\n:")).collect_vec();
-    assert!(examples.len() > 1);
-    for example in examples {
-        let (question, verdict) = example.split_once('\n').unwrap();
-        let mut tui = Tui::of(Session::default_sandbox());
-        let screen = on_one_line(&tui.enter(":", question).text());
-        for line in verdict.lines() {
-            assert!(screen.contains(line), "{line}\n{}", tui.text());
+/// Returns a directory with the files that the guide tells its reader to save.
+fn directory_of_a_reader() -> TempDir {
+    let dir = tempdir().unwrap();
+    for block in guide_pages().into_iter().flat_map(code_blocks) {
+        if let Some(name) = block.file_name {
+            fs::write(dir.path().join(name), block.text).unwrap();
         }
     }
+    let apps = guide_pages().into_iter().flat_map(play_examples);
+    for effect in apps.flat_map(|tui| tui.effects) {
+        if let Effect::WriteFile { path, contents, .. } = effect {
+            fs::write(dir.path().join(path), contents).unwrap();
+        }
+    }
+    dir
+}
+
+#[test]
+fn key_by_key_examples_show_the_text_that_they_quote() {
+    let count = guide_pages().into_iter().flat_map(play_examples).count();
+    assert!(count > 15, "only {count} examples were found");
 }
 
 /// Each row of the README's table has the keys, and then a quotation from the screen. Any keys
@@ -144,28 +169,146 @@ fn readme_examples_work_alone_and_in_sequence() {
         let mut tui = Tui::home(Vec::new());
         tui.press("2");
         for row in rows_to_try {
-            let (keys, outcome) = row.split('|').skip(2).next_tuple().unwrap();
-            press_documented_keys(&mut tui, keys);
-            tui.shows(outcome.split('"').nth(1).unwrap());
-            press_documented_keys(&mut tui, outcome);
+            assert!(row.contains('"'), "{row}");
+            follow_instructions(&mut tui, row);
             assert!(tui.world().context().is_correct_paxos(), "{row}");
         }
     }
 }
 
-fn press_documented_keys(tui: &mut Tui, text: &str) {
-    for key in code_in(&text.replace("`Space` five times", &"`Space` ".repeat(5))) {
-        tui.press(&match key {
-            "Enter" | "End" | "Space" => key.to_lowercase(),
-            "←" => "left".to_owned(),
-            typed => typed.chars().join(" "),
-        });
+#[test]
+fn quoted_result_is_that_of_the_example_above_it() {
+    const PAGE: &str = "docs/taking-a-lesson.md";
+    let tui = play_examples(PAGE).remove(0);
+    let result = tui.app.session().unwrap().guide().unwrap().result_report().unwrap();
+    assert!(code_blocks(PAGE).iter().any(|block| block.text == result), "{result}");
+}
+
+#[test]
+fn colon_examples_can_be_pasted_whether_or_not_the_prompt_is_open() {
+    let help = paxoscope(Path::new("."), &["help"]).out;
+    let question_in_help = code_in(&help).find(|code| code.starts_with(":reach")).unwrap();
+    let mut lines = documented_lines_starting_with(":");
+    lines.push(question_in_help.to_owned());
+    for (line, keys) in lines.iter().cartesian_product(["", ":"]) {
+        let mut tui = Tui::of(Session::default_sandbox());
+        tui.enter(keys, line);
+        assert!(!tui.app.was_last_input_refused(), "{}", tui.text());
+        if line.contains("reach") {
+            let verdict = tui.verdict_or_error();
+            assert!(verdict.starts_with("Yes") || verdict.starts_with("No."), "{verdict}");
+        }
+    }
+}
+
+#[test]
+fn shell_examples_succeed() {
+    let dir = directory_of_a_reader();
+    let mut lines = documented_lines_starting_with("paxoscope ");
+    // Create the lessons first, because commands on other pages open them.
+    lines.sort_by_key(|line| !line.starts_with("paxoscope new-lesson"));
+    for line in lines {
+        let command = line.split('#').next().unwrap();
+        let mut arguments = command.split_whitespace().skip(1).collect_vec();
+        match arguments[..] {
+            // The guide mentions these subcommands without arguments, and `--notes` needs a
+            // terminal.
+            ["check" | "check-log" | "export" | "handout" | "new-lesson"] | [.., "--notes"] => {
+                arguments.push("--help");
+            }
+            [.., "--plain"] => {}
+            // These would open the full-screen interface, which also needs a terminal.
+            ["slides" | "lesson" | "sandbox" | "run.ron", ..]
+            | ["--ascii" | "--high-contrast" | "--mouse" | "--no-animation"] => {
+                arguments.push("--plain");
+            }
+            _ => {}
+        }
+        let output = paxoscope(dir.path(), &arguments);
+        assert_eq!(output.code, Some(0), "{line}: {}", output.err);
+    }
+}
+
+#[test]
+fn commands_print_the_output_that_the_guide_quotes() {
+    let dir = directory_of_a_reader();
+    let blocks = blocks_in_language("console");
+    assert!(blocks.len() > 4);
+    for block in blocks {
+        let (command, quoted) = block.text.split_once('\n').unwrap();
+        let arguments = command.strip_prefix("$ paxoscope ").unwrap().split(' ').collect_vec();
+        let printed = paxoscope(dir.path(), &arguments).out;
+        match quoted.strip_suffix("...\n") {
+            Some(start) => assert!(printed.starts_with(start), "{command}\n{printed}"),
+            None => assert_eq!(printed, quoted, "{command}"),
+        }
+    }
+}
+
+#[test]
+fn examples_in_the_help_of_simulate_and_export_succeed() {
+    let dir = directory_of_a_reader();
+    for subcommand in ["simulate", "export"] {
+        let help = paxoscope(dir.path(), &[subcommand, "--help"]).out;
+        let examples = help.lines().filter_map(|line| line.trim().strip_prefix("paxoscope "));
+        let examples = examples.collect_vec();
+        assert!(!examples.is_empty(), "{help}");
+        for example in examples {
+            let output = paxoscope(dir.path(), &example.split(' ').collect_vec());
+            assert_eq!(output.code, Some(0), "{example}: {}", output.err);
+        }
+    }
+}
+
+#[test]
+fn each_example_page_can_be_added_to_the_example_lesson_on_its_own() {
+    let dir = tempdir().unwrap();
+    let examples = guide_pages().into_iter().flat_map(example_lesson_pages).collect_vec();
+    assert!(examples.len() > 8);
+    for example in examples {
+        fs::write(dir.path().join("lesson.ron"), example_lesson_with(&example)).unwrap();
+        let output = paxoscope(dir.path(), &["check", "lesson.ron"]);
+        assert_eq!(output.code, Some(0), "{example}{}", output.err);
+    }
+}
+
+/// `cargo test` compiles that example, and `.ci/run` runs it.
+#[test]
+fn rust_program_in_the_guide_is_the_election_example() {
+    let programs = blocks_in_language("rust").into_iter().map(|block| block.text).collect_vec();
+    assert_eq!(programs, [read("examples/election.rs")]);
+}
+
+#[cfg(unix)]
+#[test]
+fn documented_count_of_results_passes_on_no_control_characters() {
+    let dir = tempdir().unwrap();
+    let line = "roles/6, wrong on the first try: Who is active?";
+    let results = ["\n", "\r\n", "<br>", "\x1b[2J\n"].map(|ending| format!("{line}{ending}"));
+    fs::create_dir(dir.path().join("results")).unwrap();
+    fs::write(dir.path().join("results/all.txt"), results.concat()).unwrap();
+    let guide = read("docs/homework.md");
+    let command = guide.lines().find(|line| line.starts_with("grep ")).unwrap();
+    let output =
+        std::process::Command::new("sh").args(["-c", command]).current_dir(&dir).output().unwrap();
+    assert_eq!(String::from_utf8_lossy(&output.stdout).trim(), format!("4 {line}"));
+}
+
+#[test]
+fn model_checker_gives_the_documented_verdicts() {
+    let blocks = blocks_in_language("text");
+    let examples = blocks.iter().filter_map(|block| block.text.strip_prefix(':')).collect_vec();
+    assert!(examples.len() > 1);
+    for example in examples {
+        let (question, verdict) = example.split_once('\n').unwrap();
+        let screen = Tui::of(Session::default_sandbox()).enter(":", question).text();
+        assert!(on_one_line(&screen).contains(&on_one_line(verdict)), "{verdict}\n{screen}");
     }
 }
 
 #[test]
 fn labeled_screen_in_the_guide_is_current() {
-    let guide = read("docs/sandbox.md");
+    let guide = read("docs/screen.md");
     let screen = Tui::of(Session::default_sandbox()).press("v >").text();
     // The guide leaves out the key bar.
     for row in screen.lines().dropping_back(1) {
@@ -246,7 +389,7 @@ fn no_link_is_dead_in_the_guide_of_a_release() {
 #[test]
 fn index_lists_every_page_of_the_guide() {
     let links = local_links(Path::new("docs/README.md"));
-    for page in markdown_files(Path::new("."), &["docs"]) {
+    for page in guide_pages() {
         let is_listed = links.iter().any(|link| page.ends_with(link));
         assert!(is_listed || page.ends_with("README.md"), "{}", page.display());
     }

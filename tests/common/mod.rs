@@ -1,6 +1,7 @@
 //! Helpers shared by all tests.
 
 pub(crate) mod binary;
+pub(crate) mod guide;
 pub(crate) mod playback;
 #[cfg(unix)]
 pub(crate) mod pty;

@@ -1,4 +1,4 @@
-//! The tables in `docs/teaching.md` match the built-in lessons. There is one table per track, which
+//! The tables in `docs/lessons.md` match the built-in lessons. There is one table per track, which
 //! is a group of lessons such as a part of the main course.
 
 use itertools::Itertools;
@@ -27,13 +27,13 @@ fn lessons_in_track(track: LessonTrack) -> impl Iterator<Item = &'static Lesson>
 
 #[test]
 fn guide_lists_every_track() {
-    let guide = std::fs::read_to_string("docs/teaching.md").unwrap();
+    let guide = std::fs::read_to_string("docs/lessons.md").unwrap();
     let tracks = built_in_lessons().iter().filter_map(|lesson| lesson.track).dedup();
     let mut course_minutes = 0;
     for track in tracks.filter(|&track| track != LessonTrack::Lecture) {
         let table: String = lessons_in_track(track).map(table_row).collect();
-        assert!(guide.contains(&table), "docs/teaching.md should have this table:\n\n{table}");
-        let heading = format!("### {}", track.heading());
+        assert!(guide.contains(&table), "docs/lessons.md should have this table:\n\n{table}");
+        let heading = format!("## {}", track.heading());
         assert!(guide.contains(&heading), "{heading}");
         if let LessonTrack::Course(_) = track {
             let minutes: u16 = lessons_in_track(track).map(|lesson| lesson.minutes).sum();

@@ -7,21 +7,14 @@ use paxoscope::lesson::format::{Lesson, LessonText};
 use paxoscope::lesson::parse_and_validate;
 
 use super::{IMPOSSIBLE_TASK, LESSON_TEMPLATE, lesson_source, main_actions_of};
-
-/// Returns the RON examples in the authoring guide, in order: a scenario (a file of actions), a
-/// whole lesson, and then single pages.
-fn examples_in_guide() -> impl Iterator<Item = &'static str> {
-    include_str!("../../docs/writing-lessons.md")
-        .split("```ron\n")
-        .skip(1)
-        .map(|after| after.split("```").next().unwrap())
-}
+use crate::common::guide::{code_blocks, example_lesson_pages, example_lesson_with};
 
 /// Returns the guide's example lesson, with the guide's example pages appended.
 fn lesson_from_guide() -> String {
-    let mut examples = examples_in_guide().skip(1);
-    let unclosed_lesson = examples.next().unwrap().trim_end().strip_suffix("],\n)").unwrap();
-    format!("{unclosed_lesson}{}],\n)", examples.collect::<String>())
+    // The questions and tasks come first, because they continue from the lesson's last page.
+    let names = ["questions-and-tasks", "page-display", "writing-lessons", "lesson-format"];
+    let pages = names.map(|name| example_lesson_pages(format!("docs/{name}.md")).concat());
+    example_lesson_with(&pages.concat())
 }
 
 const FILE: &str = "mine.ron";
@@ -226,7 +219,7 @@ fn examples_in_the_authoring_guide_are_valid() {
 #[test]
 fn scenario_in_the_authoring_guide_is_the_tested_five_acceptor_example() {
     let tested = include_str!("../scenarios/five_acceptors.ron");
-    assert_eq!(examples_in_guide().next(), Some(tested));
+    assert_eq!(code_blocks("docs/scenarios.md")[0].text, tested);
 }
 
 #[test]

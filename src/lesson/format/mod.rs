@@ -1,4 +1,4 @@
-//! The format of a lesson file, which `docs/writing-lessons.md` describes for authors.
+//! The format of a lesson file, which `docs/lesson-format.md` describes for authors.
 //!
 //! [`Lesson::parse`] loads a file. The `*Spec` types are the parts of a [`Page`] as they are
 //! written in the file, before the engine has played them.

@@ -390,7 +390,7 @@ fn report_after_answering(answer: &str) -> String {
 #[cfg(unix)]
 #[test]
 fn shell_command_in_the_teaching_guide_counts_results_in_plain_text_csv_and_html() {
-    let guide = std::fs::read_to_string("docs/teaching.md").unwrap();
+    let guide = std::fs::read_to_string("docs/homework.md").unwrap();
     let command = guide.lines().find(|line| line.ends_with("uniq -c")).unwrap();
     let reports = ["Yes", "older", "older", "tie"].map(report_after_answering);
     let in_csv = |text: &str| format!("\"12/27/2026, 10:00\",\"{}\",Ann\r\n", text.trim());
