@@ -1,15 +1,8 @@
-//! A [`Session`] is one open run, together with whatever decides its next step. Every screen that
-//! shows a run is a session, in one of two modes:
+//! The [`Session`], which is an open run together with whatever decides its next step.
 //!
-//! - In a lesson, the slides or an FAQ entry, a [`Guide`] supplies the text and the next step.
-//! - In [`FreePlay`], the user picks the steps.
-//!
-//! Leaving a lesson's script *forks* an *experiment*: free play on a copy of the run, in a new
-//! session on top of the lesson's. A run that the program prepares, such as a bug's
-//! counterexample, also opens as an experiment.
-//!
-//! The session itself handles what both modes have in common: selecting a message, the speed of
-//! autoplay and the file that the work is saved to.
+//! The session itself handles what lessons and free play have in common: the selected message, the
+//! speed of autoplay and the file that the work is saved to. It delegates the rest to a [`Guide`]
+//! or to [`FreePlay`].
 
 pub(super) mod free_play;
 pub(super) mod guide;
@@ -33,9 +26,26 @@ use free_play::{AutoplaySpeed, FreePlay, experiment, navigation};
 use guide::{AfterLastFrame, Guide, earlier_work_label, position_label};
 use selector::{MessageSelector, message_with_digit, neighbor_of_next_message};
 
-/// A run on screen.
+/// An open run, together with whatever decides its next step.
 ///
-/// A change to the run may remove the selected message, so each such change clears the selection.
+/// Every screen that shows a run is a *session*, in one of two modes:
+///
+/// - In a lesson, the slides or an FAQ entry, a *guide* supplies the text and the next step. See
+///   [`Guide`].
+/// - In *free play*, the user picks the steps and may change the run, for example by crashing a
+///   node. The sandbox is free play.
+///
+/// The open sessions form a stack, and the top one is on screen. An *experiment* is free play that
+/// opens on top of another session, so that the session below stays unchanged. There are two kinds:
+///
+/// - When the user changes the run on a lesson's page, the app *forks* the session: it opens an
+///   experiment on a copy of the page's run, and applies the change to that copy.
+/// - A *prepared run* is an experiment whose steps the program has worked out, such as a bug's
+///   counterexample or a run that the model checker found.
+///
+/// A *what-if* is a run that has been replayed from its start with a different cluster or different
+/// quorum sizes, because those settings can't change in the middle of a run. The what-if replaces
+/// the free play that it was made from.
 pub struct Session {
     mode: Mode,
     selector: MessageSelector,
@@ -44,7 +54,8 @@ pub struct Session {
     speed: AutoplaySpeed,
     /// The file that the session is saved to, or `None` if it isn't saved.
     file: Option<SaveFileKey>,
-    /// Whether the Costs panel opens with the session, as it does for a timetable.
+    /// Whether the Costs panel opens with the session. It does if the run was loaded from a
+    /// scenario that has a timetable.
     opens_with_plot: bool,
 }
 
@@ -63,21 +74,24 @@ pub struct Heading {
     pub title: String,
     /// The title of the lesson that the page belongs to, if any.
     pub lesson: String,
-    /// Says that the student has done this question or task before, if so.
+    /// A label such as `already solved` if the student has done this question or task before.
+    /// Otherwise it is empty.
     pub earlier_work: &'static str,
     /// The position within the lesson, at the right.
     pub position: String,
 }
 
-/// Identifies a version of what a session saves. Comparing these is cheaper than serializing a run.
+/// Identifies a version of the data that a session saves. Comparing two revisions is cheaper than
+/// serializing a run to find out whether it has changed.
 #[derive(PartialEq, Eq)]
 pub(super) enum Revision {
     /// The [revision](RunTree::revision) of a run, and its title. Everything else that free play
     /// saves changes only together with the run.
     Run(u64, String),
-    /// A run that is still as in the user's file. Showing it is no work to save.
+    /// A run that was opened from the user's file, and that the user has only stepped through. Such
+    /// a run doesn't need to be saved.
     SameAsFile,
-    /// Progress is small enough to be compared as a whole.
+    /// The progress in a lesson, which is small enough to be compared as a whole.
     Lesson(LessonProgress),
 }
 
@@ -110,8 +124,8 @@ impl Session {
         Self::from(FreePlay::sandbox(title, run))
     }
 
-    /// Loads the scenario `text` into a sandbox, at its saved step. If it has no saved step but has
-    /// a `timetable` of timed actions, it opens at its end.
+    /// Loads the scenario `text` into a sandbox, which opens at the scenario's saved step. A
+    /// scenario that has a `timetable` and no saved step opens at its last step.
     ///
     /// If one of its actions fails, the run is truncated before that action and returned along with
     /// the error.
@@ -126,25 +140,26 @@ impl Session {
         let scenario = Scenario::parse(file, text)?;
         let (title, run, error) = load_scenario(&scenario, file, text)?;
         let mut play = FreePlay::sandbox(title, run);
-        // Saving writes only `.ron` files. It doesn't suggest the file of a run that was cut short,
-        // which has the other actions, or a timetable, which hundreds of steps would replace.
+        // The save prompt suggests this file only if it is a `.ron` file that is safe to overwrite.
+        // If an action failed, saving would lose the actions that weren't loaded. If the file has a
+        // timetable, saving would replace those few lines with hundreds of steps.
         let is_writable =
             error.is_none() && scenario.timetable.is_empty() && file.strip_suffix(".ron").is_some();
         play.set_opened_from(is_writable.then_some(file));
         Ok((Self::loaded_from(&scenario, play), error))
     }
 
-    /// Returns a session on `play`, whose run is that of `scenario`.
+    /// Creates a session from `play`, whose run was loaded from `scenario`.
     pub(super) fn loaded_from(scenario: &Scenario, mut play: FreePlay) -> Self {
-        // An automatic save resumes as if it had never been closed.
+        // Don't announce where the recorded steps of an automatic save end. Such a run resumes as
+        // if it had never been closed.
         if scenario.autosave.is_none() {
             play.mark_end_of_recording();
         }
         Self { opens_with_plot: !scenario.timetable.is_empty(), ..Self::from(play) }
     }
 
-    /// Opens `lesson` at its start. The session knows nothing of the user's progress, and is
-    /// therefore never saved.
+    /// Opens `lesson` at its start, without the user's saved progress. The session is never saved.
     ///
     /// # Errors
     ///
@@ -200,7 +215,7 @@ impl Session {
         Ok(Guide::new(frames_for_page(lesson, page)?, AfterLastFrame::CloseSession).into())
     }
 
-    /// Returns a new experiment on the page that is on screen, or `None` in free play.
+    /// Returns a new experiment on a copy of the current page's run, or `None` in free play.
     pub(super) fn fork(&self) -> Option<Self> {
         let guide = self.guide()?;
         let mut fork =
@@ -287,13 +302,13 @@ impl Session {
         self.free_play().is_some_and(FreePlay::is_experiment)
     }
 
-    /// Returns `true` if a lesson's task is on screen, and has yet to be solved.
+    /// Returns `true` if a lesson's task is on screen and has yet to be solved.
     pub(crate) fn has_open_task(&self) -> bool {
         self.frame().is_some_and(|frame| frame.task().is_some())
     }
 
-    /// Checks that no task is open. A student who strayed from a task into an experiment could
-    /// reach the goal there, and it wouldn't count.
+    /// Returns an error if a task is open, because no experiment may start from an open task. The
+    /// student could reach the task's goal in the experiment, where it wouldn't count.
     pub(super) fn check_may_experiment(&self) -> Result<(), InputError> {
         match self.frame().and_then(LessonFrame::task) {
             Some(task) => Err(task.refusal_of_other_moves().into()),
@@ -367,7 +382,8 @@ impl Session {
         }
     }
 
-    /// Returns a notice if the lesson was edited so that some of the student's work no longer fits.
+    /// Returns a notice if some of the student's saved steps could not be restored because the
+    /// lesson has been edited.
     pub(super) fn steps_set_aside_notice(&self) -> Option<String> {
         let pages = self.guide()?.newly_outdated_pages();
         if pages.is_empty() {
@@ -380,8 +396,9 @@ impl Session {
         ))
     }
 
-    /// Returns the app command that `movement` stands for here, such as delivering the selected
-    /// message or leaving an experiment. Any other move is for [`Self::handle_move`].
+    /// Returns the app command that `movement` translates to in this session, such as delivering
+    /// the selected message or leaving an experiment. If the result is `None`, the caller should
+    /// pass `movement` to [`Self::handle_move`].
     pub(super) fn command_for_move(
         &self,
         movement: Move,
@@ -396,8 +413,10 @@ impl Session {
         })
     }
 
-    /// Returns the app command for a click on the message `envelope`. A beginner clicks to see what
-    /// happens, so unlike a digit, a click opens no experiment.
+    /// Returns the app command for a click on the message `envelope`.
+    ///
+    /// Where the lesson picks the steps, only the next message can be clicked. Unlike a digit key,
+    /// a click never opens an experiment, because beginners click just to see what happens.
     pub(super) fn command_for_click_on(
         &self,
         envelope: &Envelope,
@@ -405,7 +424,8 @@ impl Session {
         if self.is_interactive() {
             return Ok(AppCommand::Deliver(envelope.clone()));
         }
-        // After a wrong answer, a step would reveal the right one.
+        // Refuse the click while a question is open. After a wrong answer, taking a step would
+        // reveal the correct answer.
         if self.frame().is_some_and(LessonFrame::is_awaiting_answer) {
             return Err(InputError::QuestionIsOpen);
         }
@@ -415,8 +435,8 @@ impl Session {
         Ok(Move::Step.into())
     }
 
-    /// Returns the message that `movement` delivers: the one labeled with the digit that was
-    /// pressed, or the selected one.
+    /// Returns the message that `movement` delivers, if any. A digit key delivers the message with
+    /// that digit, and a key that steps forward delivers the selected message.
     fn message_delivered_by(&self, movement: Move) -> Result<Option<Envelope>, InputError> {
         let selected = self.selector.selected();
         Ok(match movement {
@@ -434,8 +454,8 @@ impl Session {
 
 /// Changing a session.
 impl Session {
-    /// Selects a message, or moves through the run or the lesson. Returns a notice, if the move has
-    /// one.
+    /// Selects a message, or moves through the run or the lesson. Returns the notice to show, if
+    /// any.
     pub(super) fn handle_move(
         &mut self,
         movement: Move,
@@ -480,8 +500,8 @@ impl Session {
         self.selector = MessageSelector::default();
     }
 
-    /// Applies `change` to free play, which stays as it was if `change` fails. A lesson has to be
-    /// [forked](Self::fork) first.
+    /// Applies `change` to the state of free play. If `change` fails, that state is left unchanged.
+    /// Panics in a lesson, which has to be [forked](Self::fork) first.
     pub(super) fn change_free_play<T>(
         &mut self,
         change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
@@ -550,7 +570,8 @@ impl Session {
         self.file = Some(file);
     }
 
-    /// Lets `elapsed` pass. There is no message to deselect, because selecting one pauses autoplay.
+    /// Advances autoplay, a plot's animation or a task's search by `elapsed`. This needn't clear
+    /// the selection, because selecting a message pauses autoplay.
     pub(super) fn tick(&mut self, elapsed: Duration) -> Result<(), InputError> {
         match &mut self.mode {
             Mode::FreePlay(play) => play.tick(self.speed.scale(elapsed))?,
@@ -573,7 +594,7 @@ impl From<FreePlay> for Session {
 }
 
 /// Returns the title and the run of `scenario`, which was parsed from `text`. If an action fails,
-/// the run ends before it, and its error is returned as well.
+/// the run ends before that action, and the action's error is returned as well.
 pub(super) fn load_scenario<'a>(
     scenario: &'a Scenario,
     file: &str,

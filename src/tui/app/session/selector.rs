@@ -1,4 +1,4 @@
-//! The user's own choice of the next message, as opposed to the one that Space would deliver.
+//! Lets the user choose which message to deliver next, in place of the program's suggestion.
 
 use crate::engine::sim::{Action, Envelope};
 use crate::tui::app::cycle::CycleDirection;
@@ -8,9 +8,10 @@ use crate::tui::scene::{SceneInput, Selection, displayed_messages, messages_by_b
 /// The message that is selected with the arrow keys, and whether the user is choosing steps by
 /// hand.
 ///
-/// A selection lasts only until the run changes. `is_choosing_by_hand` lasts until the user lets
-/// the program pick a step again. Until then, messages get labels even where a crowded screen would
-/// draw them as dots.
+/// A change to the run may remove the selected message, so the session clears the selection on each
+/// such change. `is_choosing_by_hand` stays set until the user lets the program pick a step again.
+/// While it is set, messages get labels even if there are so many that they would normally be drawn
+/// as dots.
 #[derive(Default)]
 pub(crate) struct MessageSelector {
     /// The delivery of the selected message.

@@ -7,7 +7,7 @@ use crate::tui::app::cycle::CycleDirection;
 
 /// Whether autoplay is on, and how long it has waited for the next step.
 ///
-/// A pause keeps the time waited, so that the virtual time on screen doesn't jump back.
+/// Pausing doesn't reset the time waited, so that the virtual time on screen doesn't jump back.
 #[derive(Clone, Default)]
 pub(super) struct Autoplay {
     is_on: bool,

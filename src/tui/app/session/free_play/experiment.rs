@@ -1,6 +1,7 @@
-//! Creates *experiments*: runs that open on top of another session for the user to play with. An
-//! experiment is a copy of the run on a lesson's page, or a prepared run such as a counterexample.
-//! Its [`Visibility`] holds both what the screen shows and where the run came from, its [`Origin`].
+//! Creates [experiments](crate::tui::app::Session), both from a lesson's page and from steps that
+//! the program has worked out, such as a counterexample.
+//!
+//! An experiment's [`Visibility`] holds what the screen shows, and also the [`Origin`] of the run.
 
 use super::origin::Origin;
 use super::visibility::Visibility;
@@ -18,7 +19,8 @@ use crate::tui::scene::{MainContent, main_content};
 pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay {
     use HideableConcept::{Chosen, RuleChanges, SandboxDetails, Status};
 
-    // Show what the user needs to follow their own steps, unless that would give an exercise away.
+    // Show what the user needs to follow their own steps, even if the page hid it. A bug that the
+    // student is meant to find in an exercise stays hidden.
     let mut view = frame.view.clone();
     if frame.timed_part.is_none() {
         view.visible.extend([Chosen, Status].map(ViewItem::Concept));
@@ -37,19 +39,21 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
     };
     let mut visibility = Visibility::new(view, origin);
     let shows_process = run.world().cluster().processes().any(|id| frame.view.shows_process(id));
-    // A sequence diagram, like the cluster, draws only the processes that are shown.
+    // Don't count a panel that replaces the cluster. A sequence diagram, for example, draws only
+    // the processes that the page shows.
     let has_own_panel = frame.panels.iter().any(|panel| !panel.replaces_cluster());
     let is_only_text = !shows_process && !has_own_panel && frame.timed_part.is_none();
     if is_only_text {
         visibility.switch_to_sandbox_layout();
     }
-    // The messages that the page hid have no digits, and `t` opens an experiment without a step.
+    // Give digits to the messages that the page hid. A step would normally do that, but `t` opens
+    // an experiment without taking one.
     let mut run = run.clone();
     run.assign_free_digits();
     FreePlay::new(&title_on(frame), run, visibility)
 }
 
-/// Returns the title of an experiment on `frame`, until the user names it.
+/// Returns the default title of an experiment that starts from `frame`.
 pub(super) fn title_on(frame: &LessonFrame) -> String {
     format!("Experiment on {}/{}", frame.lesson.id, frame.page)
 }
@@ -66,8 +70,11 @@ fn prepared(
     Ok(experiment)
 }
 
-/// Creates the run that the model checker has found when asked in `source`: `plan` leads from the
-/// current state of `run` to the goal. It is laid out like `source` if it goes on from there.
+/// Creates a prepared run from a result of the model checker. `source` is where the user asked the
+/// question, and `plan` leads from the current state of `run` to the goal.
+///
+/// If `source` comes from a lesson's page that shows the cluster, and `run` continues from the
+/// current step of `source`, the new run keeps that page's layout.
 pub(crate) fn found_run(
     source: &FreePlay,
     title: &str,
@@ -122,8 +129,11 @@ pub(crate) fn replay_without_bug(
     prepared("Replay without the bug", &replay.run, Visibility::new(view, origin), &plan)
 }
 
-/// Returns `play` with a passive second leader, if it comes from a page that has only one. Returns
-/// `None` otherwise, for a prepared run, or if adding a leader would change what has happened.
+/// Returns a copy of `play` with a passive second leader, if `play` is an experiment on a page that
+/// has only one leader.
+///
+/// Returns `None` for any other run, including a prepared run. Also returns `None` if adding a
+/// leader would change the steps that have already been taken.
 pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
     if play.is_prepared() {
         return None;
@@ -131,8 +141,8 @@ pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
     let (run, page) = (play.run(), &play.origin().frame()?.run);
     let mut setup = run.setup().clone();
     let has_lone_leader = |cluster: Cluster| cluster.leaders == 1 && !cluster.is_colocated;
-    // In timed mode, the new leader would time out and start an election. Nor does a replay keep
-    // the times of steps.
+    // Don't add a leader to a timed run. The new leader would time out and start an election, and
+    // the replay would lose the times of the steps.
     let would_be_passive = setup.options.start == LeaderStart::Idle && !run.is_timed_anywhere();
     if !(has_lone_leader(setup.cluster)
         && has_lone_leader(page.setup().cluster)
@@ -159,7 +169,7 @@ pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
     Some(enlarged)
 }
 
-/// Gives the steps of `replay` the captions that they have on the current branch of `original`.
+/// Copies the captions on the current branch of `original` to the matching steps of `replay`.
 fn copy_captions(original: &RunTree, replay: &mut Replay) {
     for step in 0..=original.length_including_steps_ahead() {
         if !replay.reaches_step(step) {

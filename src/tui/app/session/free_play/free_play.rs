@@ -1,6 +1,4 @@
-//! The state of *free play*, in which the user picks the steps. It is either the sandbox or an
-//! *experiment*: a copy of a lesson's run, or a prepared run such as a counterexample, opened on
-//! top of another session.
+//! The state of [free play](crate::tui::app::Session), in which the user picks the steps.
 
 use std::time::Duration;
 
@@ -29,16 +27,18 @@ const MAX_STEPS_PER_TICK: usize = 200;
 
 /// A sandbox or an experiment.
 ///
-/// After every change to the run, it reveals any hidden process that the steps involve, and
+/// After every change to the run, `FreePlay` reveals any hidden process that the steps involve, and
 /// restarts autoplay's wait for the next step.
 #[derive(Clone)]
 pub(crate) struct FreePlay {
     title: String,
-    /// The path that the user has last written the run to, or else opened it from.
+    /// The file name that the save prompt suggests. This is the path that the user last wrote the
+    /// run to or, if they haven't written it yet, the path that they opened it from.
     path: Option<String>,
     /// If the run was opened from a file, its [`RunTree::content_revision`] at that time.
     revision_in_file: Option<u64>,
-    /// Where a replay of the run ended when it was last read from or written to the user's file.
+    /// The last step that a replay of the user's file reaches. This is set whenever the run is read
+    /// from or written to such a file.
     end_of_recording: Option<TreeNodeId>,
     stepper: Stepper,
     visibility: Visibility,
@@ -105,7 +105,8 @@ impl FreePlay {
         self.mark_end_of_recording();
     }
 
-    /// Records that the run has just been read from the user's file. Saving suggests `path`.
+    /// Records that the run has just been read from the user's file. `path` is the file name that
+    /// the save prompt should suggest, if any.
     pub(crate) fn set_opened_from(&mut self, path: Option<&str>) {
         self.path = path.map(str::to_owned);
         self.revision_in_file = Some(self.run().content_revision());
@@ -120,14 +121,16 @@ impl FreePlay {
         self.end_of_recording = Some(self.run().with_only_replayed_steps_ahead().branch_end());
     }
 
-    /// Returns `true` on the last step that a saved run replays. The next one would look like any
-    /// other, although the presenter has never seen it.
+    /// Returns `true` if the run is at the last step that its file replays. The app announces this
+    /// step, because a presenter couldn't otherwise tell that the following steps are not the ones
+    /// that they recorded.
     pub(super) fn is_at_end_of_recording(&self) -> bool {
         let run = self.run();
         self.end_of_recording == Some(run.current_node_id()) && run.node_to_replay().is_none()
     }
 
-    /// Returns what to say on the last recorded step, depending on whether the run can go on.
+    /// Returns the message to show at the last recorded step, which depends on whether the run can
+    /// continue.
     pub(super) const fn last_step_notice(&self) -> InputError {
         match self.next_action() {
             Some(_) => InputError::AtLastRecordedStep,
@@ -161,8 +164,9 @@ impl FreePlay {
         self.origin().experiment_start().unwrap_or(0)
     }
 
-    /// Returns the step that Home goes to: the first step or, if the run opens with changes of
-    /// options, the last of them. A branch from there keeps a bug that was picked at the start.
+    /// Returns the step that the Home key goes to. This is normally [`Self::first_step`]. If the
+    /// run begins with option changes, Home stops just after them, so that a new branch from there
+    /// keeps a bug that the user enabled at the start.
     pub(crate) fn home_step(&self) -> u32 {
         let run = self.run();
         let opens_run = |&step: &u32| {
@@ -171,7 +175,8 @@ impl FreePlay {
             let action = run.step_at(step).map(|step| &step.action);
             matches!(action, Some(Action::SetOption(_))) && !follows_caption
         };
-        // A duel begins by setting an option, but is one change together with its elections.
+        // Don't stop inside an undo group. For example, a duel begins by setting an option, but
+        // that step forms one group with the duel's elections.
         let ends_change = |&step: &u32| {
             !run.node_at_step(step + 1).is_some_and(|next| run.continues_undo_group(next))
         };
@@ -179,8 +184,7 @@ impl FreePlay {
         opening.filter(ends_change).last().unwrap_or_else(|| self.first_step())
     }
 
-    /// Returns `true` if the run has only its starting point and its settings: no later step, and
-    /// no caption.
+    /// Returns `true` if the run has no captions, and no steps beyond [`Self::home_step`].
     pub(crate) fn is_blank(&self) -> bool {
         let run = self.run();
         run.step_count_in_all_branches() == self.home_step() as usize
@@ -205,7 +209,8 @@ impl FreePlay {
         self.is_experiment() && self.run().step_number() <= self.first_step()
     }
 
-    /// At the start of a run that the model checker found, returns the checker's verdict.
+    /// Returns the model checker's verdict if the checker found this run and the run is at its
+    /// start.
     pub(crate) fn checker_verdict_if_at_start(&self) -> Option<&str> {
         self.origin().verdict().filter(|_| self.is_at_experiment_start())
     }
@@ -240,7 +245,7 @@ impl FreePlay {
     }
 
     /// Takes the immediate steps of `plan`, and records its queued steps for the user to step
-    /// through. If the plan has captions to read, pauses autoplay.
+    /// through. Pauses autoplay if the plan has captions, so that the user can read them.
     pub(crate) fn apply_plan(&mut self, plan: &Plan) -> Result<(), InputError> {
         self.stepper.apply_plan(plan, self.virtual_time())?;
         self.after_run_change(chain(&plan.immediate, &plan.queued));
@@ -273,7 +278,8 @@ impl FreePlay {
         if !matches!(main_content(&self.scene_input()), MainContent::Cluster) {
             self.visibility.switch_to_sandbox_layout();
         }
-        // A message on screen may share the digit of its bundle, or a hidden one may have taken it.
+        // Reassign the digits if a deliverable message on screen has none. That happens if a hidden
+        // message has taken the digit, or if the message is in a bundle that shares one digit.
         let (run, view) = (self.stepper.run(), self.visibility.view());
         let lacks_digit =
             |envelope| !run.world().is_held(envelope) && run.digits().of(envelope).is_none();
@@ -340,10 +346,10 @@ impl FreePlay {
                 self.pause();
                 return result;
             }
-            // The step has restarted the wait. The time that was left over counts toward the next.
+            // Taking the step has restarted the wait. Count the leftover time toward the next step.
             self.autoplay.add_time_waited(overdue);
         }
-        // Autoplay can't keep up, so it gives up on the backlog.
+        // Autoplay can't keep up, so discard the remaining time instead of catching up later.
         self.autoplay.restart_wait();
         Ok(())
     }

@@ -1,17 +1,17 @@
-//! *Free play*: a run that the user steps through and changes at will, with no lesson's script.
+//! [Free play](crate::tui::app::Session), in which the user steps through a run and changes it at
+//! will.
 //!
-//! It is either the *sandbox* or an *experiment*, which opens on top of another session. Leaving a
-//! lesson's script, say by crashing a node, opens an experiment on a copy of the page's run. A
-//! prepared run, such as a counterexample, is an experiment too, and its `Origin` says which kind
-//! it is. An experiment is saved like any other run. Stepping back from its start closes it.
+//! The run belongs to the sandbox or to an experiment, and its `Origin` says which. An experiment
+//! is saved like any other run. Stepping back from its start closes it.
 //!
 //! Steps that the program works out in advance, such as those of a takeover, are a `Plan`.
 //! [`FreePlay::apply_plan`] records them ahead of the current step, for the user to step through.
-//! In timed mode the clock picks the steps, so a takeover or a duel is only started.
+//! In timed mode the clock picks the steps, so the plan for a takeover contains only the election
+//! that starts it.
 //!
 //! [`FreePlay`] combines three independent parts: a `Stepper` (the run and its next step), a
-//! `Visibility` (which processes and fields are shown) and `Autoplay`. The public modules are plain
-//! functions on top of it.
+//! `Visibility` (which processes and fields are shown) and `Autoplay`. The public modules contain
+//! plain functions that operate on a `FreePlay`.
 
 mod autoplay;
 pub(crate) mod experiment;

@@ -1,7 +1,5 @@
-//! Moving through a run in free play: by one step, to a milestone, or to either end.
-//!
-//! A [`Milestone`] is a major step, such as an election or a decision. An *experiment* is a run
-//! that was opened on top of another session, usually a lesson.
+//! Moving through a run in [free play](crate::tui::app::Session): by one step, to a [`Milestone`],
+//! or to either end.
 
 use super::FreePlay;
 use crate::engine::narration::Milestone;
@@ -10,11 +8,12 @@ use crate::engine::sim::{Action, ActionClass, Envelope, ProgressVerdict};
 use crate::engine::timeline::RunTree;
 use crate::tui::app::input::{AppCommand, InputError, Move};
 
-/// Bounds the search for the next milestone, which a bug can put off forever.
+/// The maximum number of steps to take in search of the next milestone. With a bug enabled, a run
+/// may never reach one.
 const MAX_STEPS_TO_MILESTONE: usize = 1000;
 
-/// Returns the app command that `movement` stands for, if it leaves the run instead of moving
-/// within it.
+/// Returns the app command for `movement` if that move closes or replaces the run. Returns `None`
+/// if it moves within the run.
 pub(crate) fn command_for_move(
     play: &FreePlay,
     movement: Move,
@@ -28,13 +27,14 @@ pub(crate) fn command_for_move(
         Move::Back | Move::ClickerBack if play.is_at_experiment_start() && has_session_below => {
             Some(AppCommand::Quit)
         }
-        // Rewinding a run that is full would make no room for new steps.
+        // `z` normally rewinds a prepared run. If the run has reached its size limit, start a new
+        // run instead, because rewinding would not make room for new steps.
         Move::StartOver if !play.is_prepared() || play.run().is_full() => Some(AppCommand::NewRun),
         _ => None,
     }
 }
 
-/// Carries out `movement`. Returns a notice, if the move has one.
+/// Carries out `movement`. Returns the notice to show, if any.
 pub(crate) fn handle_move(
     play: &mut FreePlay,
     movement: Move,
@@ -91,9 +91,9 @@ pub(crate) fn go_to_step(play: &mut FreePlay, step: u32) -> Result<(), InputErro
     Ok(())
 }
 
-/// Returns to the start of a run that the program has prepared, such as a counterexample, with its
-/// first branch ahead. That holds the prepared steps or, in a reopened run, those that were on
-/// screen when it was saved.
+/// Returns to the start of a prepared run, such as a counterexample, and makes its first branch the
+/// current one. The first branch holds the prepared steps. In a run that was saved and reopened, it
+/// holds the steps that were on screen when the run was saved.
 fn rewind_prepared_run(play: &mut FreePlay) {
     let first_step = play.first_step();
     play.navigate(|run| {
@@ -102,7 +102,7 @@ fn rewind_prepared_run(play: &mut FreePlay) {
     });
 }
 
-/// Goes back over the last step or change. Returns a notice if that has undone a change.
+/// Goes back by one step or undo group. Returns a notice if that undid a change, such as a crash.
 fn undo(play: &mut FreePlay) -> Result<Option<String>, InputError> {
     check_can_go_back(play)?;
     play.navigate(|run| _ = run.undo());
@@ -118,8 +118,9 @@ fn check_can_go_back(play: &FreePlay) -> Result<(), InputError> {
     Ok(())
 }
 
-/// Takes steps up to the next milestone. Only the first step can be refused. If the run ends before
-/// a milestone, the steps up to there are kept, and a notice says why it ends.
+/// Takes steps up to the next milestone. Returns an error only if no step can be taken at all. If
+/// the run ends before a milestone, the steps taken so far are kept, and the returned notice says
+/// why the run ended.
 fn go_to_next_milestone(play: &mut FreePlay) -> Result<Option<String>, InputError> {
     if is_timed_run_stuck_for_good(play.run()) {
         return Err(InputError::NoNextAction(play.why_no_next_step()));
@@ -169,8 +170,8 @@ fn is_at_stop(run: &RunTree) -> bool {
         || has_just_filled_logs(run)
 }
 
-/// Returns `true` if the last step made a log grow, and no deliverable decision is news to its
-/// replica. Timed mode has no such stop, because its commands overlap.
+/// Returns `true` if the last step made a replica's log grow, and no deliverable message would tell
+/// a replica of a new decision. Always returns `false` in timed mode, where commands overlap.
 fn has_just_filled_logs(run: &RunTree) -> bool {
     let (Some(step), None) = (run.last_step(), run.clock()) else {
         return false;
@@ -200,7 +201,8 @@ fn is_at_fault_or_repair(run: &RunTree) -> bool {
         | ActionClass::Slowdown(_)
         | ActionClass::NetworkRepair
         | ActionClass::Duplication(_) => true,
-        // In timed mode, the network also loses messages at random, so stop only at the user's.
+        // In timed mode, the network also loses messages at random. Count only the losses that the
+        // user caused.
         ActionClass::Loss(_) => {
             let node = run.current_node_id();
             run.time_at_node(node).is_none() || run.is_in_undo_group(node)
@@ -213,22 +215,22 @@ fn is_at_fault_or_repair(run: &RunTree) -> bool {
     }
 }
 
-/// Returns a notice if the last step was a reconfiguration. Any other milestone is evident from the
-/// status line that describes the step.
+/// Returns a notice if the last step was a reconfiguration. Other milestones need no notice,
+/// because they are evident from the status line that describes the step.
 fn milestone_notice(play: &FreePlay) -> Option<String> {
     let milestone = play.run().last_step().and_then(Milestone::of)?;
     let is_reconfiguration = matches!(milestone, Milestone::Reconfigured(..));
     is_reconfiguration.then(|| format!("{}.", milestone.describe(play.view())))
 }
 
-/// Returns `true` if a timed run has stalled, and can't decide any further slot. Such a run never
+/// Returns `true` if a timed run has stalled and can't decide any further slot. Such a run never
 /// runs out of steps, because its timers keep firing.
 fn is_timed_run_stuck_for_good(run: &RunTree) -> bool {
     let Some(clock) = run.clock() else {
         return false;
     };
     if run.steps_ahead() > 0 {
-        // Take the recorded steps first. Unlike the timers, they come to an end.
+        // Let the recorded steps be replayed first. There are only finitely many of them.
         return false;
     }
     let state = run.state();

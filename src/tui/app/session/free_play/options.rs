@@ -1,5 +1,5 @@
-//! The settings of a run, timed mode and the protocol's options: changing them in mid-run, and
-//! carrying them over to a new run.
+//! Changes a run's timing and protocol options in the middle of the run, and carries these settings
+//! over to a new run.
 
 use itertools::{Itertools, chain};
 
@@ -19,7 +19,8 @@ use crate::tui::app::input::{InputError, OptionsMenuValues};
 use crate::tui::app::library::DEFAULT_RUN_TITLE;
 use crate::tui::app::plan::Plan;
 
-/// Makes the leaders of timed mode wait for a timeout, if they are set to retry at once.
+/// Resets the back-off of timed mode to its default if preempted leaders are set to retry at once.
+/// They then wait for a timeout.
 pub(crate) fn stop_retrying_at_once(play: &mut FreePlay) -> Result<(), InputError> {
     if play.timing().back_off != BackOff::AtOnce {
         return Ok(());
@@ -32,16 +33,17 @@ pub(crate) fn menu_values(play: &FreePlay, shows_outcome: bool) -> OptionsMenuVa
     OptionsMenuValues { shows_outcome, ..settings_of(play, play.run()) }.with_consequences()
 }
 
-/// Returns the settings after the steps that Space would replay. Going back to before a bug was
-/// switched on doesn't switch it off for good, but undoing it does.
+/// Returns the settings that are in effect after all the steps that Space would replay. A bug
+/// therefore still counts as enabled if the user has only gone back to an earlier step, but not if
+/// they have undone the step that enabled it.
 fn latest_settings(play: &FreePlay) -> OptionsMenuValues {
     let mut run = play.run().with_only_replayed_steps_ahead();
     run.jump_to_end();
     settings_of(play, &run)
 }
 
-/// Returns the settings in the current state of `run`. If it is untimed, the timing is the one that
-/// `play` remembers.
+/// Returns the settings in the current state of `run`. If `run` is not in timed mode, the timing
+/// settings are taken from `play`, which remembers them.
 fn settings_of(play: &FreePlay, run: &RunTree) -> OptionsMenuValues {
     OptionsMenuValues {
         cluster: run.world().cluster(),
@@ -53,8 +55,8 @@ fn settings_of(play: &FreePlay, run: &RunTree) -> OptionsMenuValues {
     }
 }
 
-/// Applies the protocol and timing options. For the cluster and the quorum sizes, see
-/// [`what_if`](super::what_if).
+/// Applies the protocol and timing options in `values`. Changing the cluster or the quorum sizes
+/// requires a [`what_if`](super::what_if) instead.
 pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(), InputError> {
     let mut actions = actions_to_set_options(play, &values.protocol);
     if let Some(change) = values.reconfiguration {
@@ -72,11 +74,14 @@ pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(
     play.apply_plan(&Plan::immediate(actions))
 }
 
-/// Returns a new run with the starting point, the view and the [`latest_settings`] of
-/// `play`. An experiment's starting point is the state after the fault that opened it.
+/// Returns a new run with the same starting point as `play`, and with its [`latest_settings`].
+///
+/// An experiment on a lesson's page keeps its view, and starts from the state after the change that
+/// opened it, such as a crash.
 pub(crate) fn new_run(play: &FreePlay) -> Result<FreePlay, InputError> {
     let settings = latest_settings(play);
-    // The view and the starting point of a prepared run are about its own steps.
+    // Keep only the settings of a prepared run. Its view and its starting point were chosen for the
+    // prepared steps.
     if play.is_prepared() {
         return run_without_steps(play, &settings);
     }
@@ -96,8 +101,9 @@ pub(crate) fn new_run(play: &FreePlay) -> Result<FreePlay, InputError> {
     Ok(new)
 }
 
-/// Returns a run without steps that has the cluster, the protocol options and the timing of
-/// `values`. If `play` is an experiment on a page, so is the result, and going back leads there.
+/// Returns a run that has no steps, with the cluster, the protocol options and the timing of
+/// `values`. If `play` is an experiment on a lesson's page, the result is too, so stepping back
+/// returns to that page.
 pub(super) fn run_without_steps(
     play: &FreePlay,
     values: &OptionsMenuValues,
@@ -115,8 +121,8 @@ pub(super) fn run_without_steps(
     Ok(new)
 }
 
-/// Returns a sentence for each setting that breaks Paxos, with the key that repairs it. Settings
-/// survive resetting or reopening a run, by which time the user may have forgotten them.
+/// Returns a reminder of each setting that breaks Paxos, naming the key that changes it. These
+/// settings carry over to a new or reopened run, and by then the user may have forgotten them.
 pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
     let context = play.run().world().context();
     if context.is_correct_paxos() || play.view().hides_enabled_bug(context) {

@@ -1,5 +1,5 @@
-//! Where a run of free play comes from. It is the *sandbox* or an *experiment*, which was opened on
-//! top of another session.
+//! Records whether a run is a sandbox or an [experiment](crate::tui::app::Session), and how the
+//! experiment began.
 
 use super::unsafe_setting::UnsafeSetting;
 use crate::engine::timeline::Replay;
@@ -23,7 +23,7 @@ pub(super) enum Origin {
         /// If the model checker found the steps after `start`, the text of its verdict.
         verdict: Option<String>,
     },
-    /// An experiment whose run the program has made, such as a counterexample.
+    /// An experiment whose steps the program has worked out, such as a counterexample.
     Prepared {
         start: u32,
         /// If the run is a stored counterexample, the bug or unsafe quorums that it demonstrates.
@@ -77,8 +77,9 @@ impl Origin {
         }
     }
 
-    /// Translates the step numbers into those of `replay`, which may have added or dropped steps. A
-    /// prepared run also loses its `verdict` and `unsafe_setting`.
+    /// Converts the stored step numbers to the matching step numbers in `replay`, which may have
+    /// added or dropped steps. Also clears `verdict` and `unsafe_setting`, which describe the
+    /// original run.
     pub(super) fn renumber_steps_for(&mut self, replay: &Replay) {
         let end = replay.run.step_number();
         let renumber = |step: u32| match replay.length_before_each_step.get(step as usize) {

@@ -1,5 +1,6 @@
-//! What an automatic save holds besides the run, so that free play resumes as it was left. For an
-//! *experiment* on a copy of a lesson's run, that includes its page and which fields are shown.
+//! Saves and restores the state that an automatic save holds besides the run, so that free play
+//! resumes as the user left it. For an [experiment](crate::tui::app::Session), that state includes
+//! which fields are shown, and the lesson's page that the experiment started from, if any.
 
 use super::FreePlay;
 use super::origin::Origin;
@@ -10,7 +11,8 @@ use crate::engine::timeline::RunTree;
 use crate::lesson::{LessonFrame, frames_for_page};
 use crate::tui::app::library::ContentLibrary;
 
-/// Returns what to save of `play` besides its run. The time of the save is filled in later.
+/// Returns the state of `play` that is saved along with its run. The time of the save is filled in
+/// later.
 pub(crate) fn capture(play: &FreePlay) -> Autosave {
     let last_step = play.run().last_step().map(|step| summarize_step(play.view(), step));
     Autosave {
@@ -39,7 +41,7 @@ fn saved_experiment(play: &FreePlay, start: u32) -> SavedExperiment {
     }
 }
 
-/// Resumes `run` with what [`capture`] returned for it.
+/// Recreates free play from `run` and `saved`, the state that [`capture`] returned.
 ///
 /// An experiment whose page is no longer in `library` shows the same processes and fields as
 /// before, but is laid out like the sandbox.

@@ -1,4 +1,5 @@
-//! A run that always knows its next step, which the "Next:" status line announces and Space takes.
+//! Keeps a run together with its next step, which the "Next:" status line announces and Space
+//! takes.
 //!
 //! If the run has a [recorded step to replay](RunTree::node_to_replay), as it does after going
 //! back, that step is next. Otherwise the step comes from the clock (in timed mode) or from
@@ -17,17 +18,19 @@ pub(super) struct Stepper {
     run: RunTree,
     submission_mode: CommandSubmissionMode,
     next_action: Option<Action>,
-    /// The virtual time of `next_action`, in timed mode. A time in the past means at once.
+    /// The virtual time at which `next_action` is due, in timed mode. If that time has passed, the
+    /// action is due immediately.
     due: Option<Duration>,
     /// The settings of timed mode, which are remembered while it is off.
     timing: TimingSettings,
-    /// Whether the user has just taken a step in place of the steps that were ahead.
+    /// Whether the last step started a new branch, replacing the recorded steps that were ahead.
     has_started_branch: bool,
 }
 
 impl Stepper {
     pub(super) fn new(mut run: RunTree, submission_mode: CommandSubmissionMode) -> Self {
-        // Free play shows messages that a lesson's task hides.
+        // A lesson's task gives digits only to the messages that it shows. Remove that limit,
+        // because free play also shows the other messages.
         run.limit_digits_to(None);
         let timing = run.clock().map(Clock::settings).cloned().unwrap_or_default();
         let mut stepper = Self {
@@ -70,8 +73,8 @@ impl Stepper {
         self.run.set_caption(self.run.current_node_id(), text);
     }
 
-    /// Applies `action`. In timed mode, the scheduled action happens when it is due, and any other
-    /// happens `now`.
+    /// Applies `action`. In timed mode, the scheduled next action happens at the time when it is
+    /// due, and any other action happens at `now`.
     pub(super) fn take_step(
         &mut self,
         action: &Action,
@@ -86,8 +89,10 @@ impl Stepper {
         Ok(())
     }
 
-    /// Takes the immediate steps of `plan`, grouped so that one undo reverts them all, and queues
-    /// the others. In timed mode, they all happen `now`. After an error, the run is half changed.
+    /// Takes the immediate steps of `plan` as one undo group, and records its queued steps ahead of
+    /// the current step. In timed mode, all new steps happen at `now`.
+    ///
+    /// If an action fails, the steps before it remain applied, so the caller must discard the run.
     pub(super) fn apply_plan(
         &mut self,
         plan: &Plan,
@@ -134,13 +139,15 @@ impl Stepper {
         (self.run.steps_ahead() > 0).then(|| self.run.branch_end())
     }
 
-    /// Returns `true` if the branch now ends here, and no longer at the former `last_step_ahead`.
+    /// Returns `true` if the steps that used to be ahead have been replaced, so that the current
+    /// branch now ends at the current step. `last_step_ahead` is where the branch ended before.
     fn has_replaced(&self, last_step_ahead: Option<TreeNodeId>) -> bool {
         let current = self.run.current_node_id();
         self.run.steps_ahead() == 0 && last_step_ahead.is_some_and(|end| end != current)
     }
 
-    /// Makes the current state one at which undo and redo stop, and picks its next step.
+    /// Picks the next step after the run has changed. Also splits any undo group at the current
+    /// state, so that undo and redo stop here.
     fn settle(&mut self) {
         self.run.split_undo_group();
         let run = &self.run;
@@ -153,13 +160,14 @@ impl Stepper {
         };
     }
 
-    /// Applies `action`. In timed mode, it happens at the virtual `time`, or at once if `time` is
-    /// past. If it is the step ahead, it keeps its recorded time.
+    /// Applies `action`. In timed mode, it happens at the virtual `time`, or immediately if that
+    /// time has passed. If `action` is the recorded step ahead, it keeps its recorded time.
     fn record(&mut self, action: &Action, time: Option<Duration>) -> Result<(), InputError> {
         if !self.run.replay_if_ahead(action) {
             self.run.apply_at_time(time.unwrap_or_default(), action.clone())?;
         }
-        // The step may be shared with an older branch, whose undo group must not go on from it.
+        // An older branch may share this step and continue an undo group from it. Split that group
+        // here, so that undoing the older branch's steps doesn't also undo this step.
         self.run.split_undo_group();
         Ok(())
     }

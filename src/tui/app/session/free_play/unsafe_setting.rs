@@ -1,4 +1,4 @@
-//! The bugs and unsafe quorums for which a stored run shows how they break Paxos.
+//! The settings that break Paxos and have a stored counterexample: bugs and unsafe quorums.
 
 use crate::engine::protocol::Bug;
 use crate::engine::timeline::RunTree;
@@ -11,8 +11,8 @@ pub(crate) enum UnsafeSetting {
 }
 
 impl UnsafeSetting {
-    /// Returns the setting of `run` whose counterexample the `B` key opens: a bug if there is one,
-    /// and otherwise unsafe quorums.
+    /// Returns the setting of `run` whose counterexample the `B` key opens. A bug takes precedence
+    /// over unsafe quorums. Returns `None` if the run has neither.
     pub(crate) fn of(run: &RunTree) -> Option<Self> {
         let has_unsafe_quorums = !run.world().context().quorums_intersect();
         let bug = latest_bug(run).map(Self::Bug);
@@ -38,7 +38,8 @@ impl UnsafeSetting {
     }
 }
 
-/// Returns the enabled bug that was switched on last, or else one that the run started with.
+/// Returns the most recently injected bug that is still enabled. If no step injected an enabled
+/// bug, returns a bug that the run started with, if any.
 fn latest_bug(run: &RunTree) -> Option<Bug> {
     let enabled = &run.world().context().options.bugs;
     let first = enabled.first().copied()?;

@@ -1,9 +1,10 @@
 //! Which processes get a box on screen in free play, and which of their fields are shown.
 //!
 //! A lesson's page often shows only part of the cluster, such as one leader and the acceptors. An
-//! experiment (a copy of the page's run) keeps that *page layout*, and adds the boxes and fields
-//! that its steps involve, so that whatever the narration names is drawn. If a step needs a role
-//! that the page omits entirely, the experiment switches to the full *sandbox layout*.
+//! [experiment](crate::tui::app::Session) on that page keeps this *page layout*. It adds the boxes
+//! and fields that its steps involve, so that everything the narration mentions is on screen. If a
+//! step involves a role that the page omits entirely, the experiment switches to the *sandbox
+//! layout*, which shows the whole cluster.
 
 use itertools::{Itertools, chain};
 
@@ -41,7 +42,8 @@ impl Visibility {
         self.reveal_step(action, cluster, Self::reveal_process);
     }
 
-    /// Like [`Self::reveal_taken_step`], but keeps the page layout: the step may never be taken.
+    /// Like [`Self::reveal_taken_step`], but never switches to the sandbox layout, because the user
+    /// may not take this step.
     pub(super) fn reveal_upcoming_step(&mut self, action: &Action, cluster: Cluster) {
         self.reveal_step(action, cluster, |visibility, process| {
             visibility.view.reveal_group_if_hidden(process);
@@ -70,8 +72,8 @@ impl Visibility {
         }
     }
 
-    /// Gives `process` a box with the fields that others of its role show. If the whole role is
-    /// hidden, switches to the sandbox layout. A hidden client never causes that switch.
+    /// Gives `process` a box with the same fields as the other processes of its role. If the whole
+    /// role is hidden, switches to the sandbox layout, unless `process` is a client.
     pub(super) fn reveal_process(&mut self, process: ProcessId) {
         self.view.reveal_group_if_hidden(process);
         if !matches!(process, ProcessId::Client(_)) && !self.view.shows_process(process) {
@@ -120,8 +122,7 @@ fn boxes_needed_for(action: &Action, cluster: Cluster) -> Vec<ProcessId> {
     processes
 }
 
-/// Returns the variable of a leader or an acceptor in which `action` leaves a proposal, a promise
-/// or a vote.
+/// Returns the process and the field in which `action` may store a proposal, a promise or a vote.
 fn field_changed_by(action: &Action) -> Option<(ProcessId, ProcessField)> {
     if let Action::Propose(proposal) = action {
         return Some((proposal.leader.into(), ProcessField::Proposals));

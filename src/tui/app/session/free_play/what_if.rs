@@ -1,5 +1,5 @@
-//! A *what-if* replays a run from its start with another cluster or other quorum sizes, because
-//! those can't change in mid-run.
+//! Creates a [what-if](crate::tui::app::Session) by replaying a run with a different cluster or
+//! different quorum sizes.
 
 use super::origin::Origin;
 use super::visibility::Visibility;
@@ -13,7 +13,8 @@ use crate::tui::app::input::{InputError, OptionsMenuValues};
 /// `values`.
 pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
     if play.run().is_timed_anywhere() {
-        // Start afresh. A replay adds steps for new processes, so the recorded times wouldn't hold.
+        // Start a new run instead of replaying a timed one. A replay adds steps for the new
+        // processes, so the recorded times would no longer be valid.
         let mut what_if = options::run_without_steps(play, values)?;
         options::apply(&mut what_if, values)?;
         return Ok(what_if);
@@ -46,7 +47,8 @@ fn replay_with(
     setup.options.phase2_quorum = values.protocol.phase2_quorum;
     let replay = Replay::new(run, &setup)?;
 
-    // Stopping early for lack of a quorum is a result worth showing. Any other stop is an error.
+    // If the replay stops early because a quorum is missing, that is a result worth showing. If it
+    // stops before the current step for any other reason, report an error.
     let first_unreplayed_step = replay.length_before_each_step.len() as u32 + 1;
     if first_unreplayed_step <= run.step_number()
         && replay.missing_quorum.is_none()
@@ -63,8 +65,8 @@ fn replay_with(
 /// Returns free play on the run of `replay`. It shows what `play` shows, plus the new processes.
 fn free_play_on_replay(play: &FreePlay, replay: &Replay) -> FreePlay {
     let mut origin = play.origin().clone();
-    // In an experiment (a copy of a lesson's run), the user normally can't rewind the steps that
-    // the lesson's page took. The replay may have changed those steps, so allow rewinding them.
+    // In an experiment, the user normally can't rewind the steps that the lesson's page took. The
+    // replay may have changed those steps, so allow rewinding them.
     if let Some(frame) = play.origin().frame()
         && frame.narrates_last_step
         && play.is_at_experiment_start()
@@ -79,14 +81,14 @@ fn free_play_on_replay(play: &FreePlay, replay: &Replay) -> FreePlay {
     let mut visibility = Visibility::new(play.view().clone(), origin);
     let old_cluster = play.run().setup().cluster;
     for process in replay.run.setup().cluster.processes() {
-        // The what-if's caption says "With 5 acceptors…", so show them all, even if a lesson hid
-        // some.
+        // Reveal the new processes and all acceptors, even those that the lesson hid, because the
+        // caption counts them ("With 5 acceptors…").
         if matches!(process, ProcessId::Acceptor(_)) || !old_cluster.contains(process) {
             visibility.reveal_process(process);
         }
     }
-    // A title such as "Run in which L1 becomes active" promises an outcome that the replay may not
-    // have.
+    // Don't keep the title of a prepared run. A title such as "Run in which L1 becomes active"
+    // describes an outcome that the replay may not have.
     let title = if play.is_prepared() { "What-if" } else { play.title() };
     FreePlay::new(title, replay.run.clone(), visibility)
 }

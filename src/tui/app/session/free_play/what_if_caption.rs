@@ -65,8 +65,8 @@ fn describe_new_quorums(original: &RunTree, replayed: &RunTree) -> Option<String
     Some(format!("With {acceptors}, {sizes}, so the cluster tolerates {crashes}."))
 }
 
-/// Compares the number of messages that the newest completed command takes, once both runs have
-/// been played to their end. Returns `None` if it is the same.
+/// Plays both runs to their end, and compares how many messages the newest completed command takes
+/// in each. Returns `None` if the numbers are equal or can't be compared.
 fn describe_cost_difference(
     view: &ViewOptions,
     original: &RunTree,
@@ -112,7 +112,7 @@ fn describe_missing_quorum(
     format!("{leader} has {replies}, but {needs} {size}.")
 }
 
-/// Describes the first slot in which `replayed` has not chosen what `original` has.
+/// Describes the first slot in which the two runs have not chosen the same commands.
 fn describe_chosen_difference(
     view: &ViewOptions,
     original: &RunTree,

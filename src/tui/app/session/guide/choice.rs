@@ -8,7 +8,8 @@ use std::collections::BTreeSet;
 use crate::lesson::format::{escape_markdown, join_markdown, strip_inline_markdown};
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice};
 
-/// The feedback refers to a longer choice by its number.
+/// The maximum length of a choice that the feedback quotes. A longer choice is referred to by its
+/// number.
 const MAX_QUOTED_CHARACTERS: usize = 24;
 
 /// An answer to pick from.
@@ -63,8 +64,8 @@ impl ChoiceState {
         }
     }
 
-    /// Returns the rows for `texts`, which are the choices on `frame`. Earlier `wrong_picks` keep
-    /// their grade.
+    /// Returns a row for each of `texts`, which are the choices on `frame`. The choices in
+    /// `wrong_picks`, which the student picked earlier, stay marked as wrong.
     pub(super) fn rows(
         self,
         frame: &LessonFrame,
@@ -84,14 +85,18 @@ impl ChoiceState {
         texts.into_iter().enumerate().map(row).collect()
     }
 
-    /// Returns the feedback on the selected choice, once that choice has a grade. It begins with
-    /// the grade, unless the banner for the [student's answer](Self::grade_of_answer) says it.
+    /// Returns the feedback on the selected choice, or `None` if that choice has no grade yet.
+    ///
+    /// The feedback begins by saying whether the choice is correct. That sentence is left out if
+    /// the student picked the choice, because a banner then shows
+    /// [its grade](Self::grade_of_answer).
     pub(super) fn explanation(self, frame: &LessonFrame) -> Option<String> {
         let index = self.selected(frame)?;
         let choice = quiz_choices(frame).get(index)?;
         let reason = &choice.feedback;
-        // Among the choices "6" and "4", "choice 4" would be ambiguous. But quoting a long choice
-        // would push the others off the screen.
+        // Quote a short choice, because "choice 4" would be ambiguous among the choices "6" and
+        // "4". Refer to a long choice by its number, because quoting it would push the other
+        // choices off the screen.
         let text = strip_inline_markdown(&choice.text);
         let name = if text.chars().count() <= MAX_QUOTED_CHARACTERS {
             format!("“{}”", escape_markdown(text.trim_end_matches('.')))

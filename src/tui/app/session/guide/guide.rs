@@ -1,8 +1,8 @@
 //! The [`Guide`]: the student's place in a lesson, and the moves that change it.
 //!
-//! Each page of a lesson has one or more *frames*, one per key press. A page may pose a question,
-//! or a *task* in which the student picks the steps. A final frame, the *result*, lists how the
-//! student did on each question and task.
+//! Each page of a lesson has one or more [frames](LessonFrame). A page may pose a question, or a
+//! task in which the student picks the steps. If the lesson is graded, it ends with an extra frame,
+//! the *result*, which lists how the student did on each question and task.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -18,17 +18,19 @@ use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Menu, Move};
 use crate::tui::scene::{SceneInput, ScreenKind};
 
-/// The lesson and frame that supply a session's text and decide its next step.
+/// The student's position and work in a lesson. A guide supplies the text and the next step of its
+/// [session](crate::tui::app::Session).
 ///
-/// `choice_state`, `task` and `plot` belong to the current frame.
-/// `go_to_frame` is the only way to change frames, and it resets all three.
+/// `choice_state`, `task` and `plot` belong to the current frame. `go_to_frame` is the only way to
+/// change frames, and it resets all three.
 pub struct Guide {
     work: StudentWork,
     after_last_frame: AfterLastFrame,
     frame_index: usize,
     /// Whether the student has ever reached the last frame.
     has_reached_end: bool,
-    /// Whether the student jumped to this page from the result. If so, the page leads back there.
+    /// Whether the student jumped to this page from the result. If so, finishing the page returns
+    /// to the result.
     came_from_result: bool,
     /// The wrong choices that have been picked since this page was opened, by index.
     wrong_picks: BTreeSet<usize>,
@@ -49,7 +51,7 @@ pub(crate) enum AfterLastFrame {
 
 /// What is on screen.
 impl Guide {
-    /// Creates a guide at the first of `frames`, of which there is at least one.
+    /// Creates a guide at the first of `frames`, which must not be empty.
     pub(crate) fn new(frames: Vec<LessonFrame>, after_last_frame: AfterLastFrame) -> Self {
         let mut guide = Self {
             work: StudentWork::new(frames),
@@ -133,7 +135,7 @@ impl Guide {
             || self.task.as_ref().is_some_and(OpenTask::is_searching)
     }
 
-    /// Advances the search that checks whether the task is still solvable, and a plot's animation.
+    /// Advances a plot's animation, and the search that checks whether the task is still solvable.
     pub(crate) fn tick(&mut self, elapsed: Duration) {
         if let Some(task) = &mut self.task {
             task.advance_search(&mut self.work);
@@ -163,7 +165,7 @@ impl Guide {
     }
 
     /// Returns the index of the first frame of `page` (from 1), if there is such a page. If the
-    /// author has hidden that page, a shown page near it is used instead.
+    /// author has hidden that page, uses a nearby page that is not hidden.
     pub(crate) fn first_frame_of_page(&self, page: usize) -> Option<usize> {
         let page = self.frame().lesson.shown_page_near(page)?;
         self.frames().iter().position(|frame| frame.page == page)
@@ -212,7 +214,7 @@ impl Guide {
         is_past_end && matches!(self.after_last_frame, AfterLastFrame::CloseSession)
     }
 
-    /// Returns the lesson that Space opens, if this one is over.
+    /// Returns the next lesson, if pressing Space now would open it.
     fn next_lesson(&self) -> Option<&Arc<Lesson>> {
         match &self.after_last_frame {
             AfterLastFrame::OpenNextLesson(lesson)
@@ -229,8 +231,8 @@ impl Guide {
 
 /// Moving from frame to frame.
 impl Guide {
-    /// Returns the app command that `movement` stands for, if it does more than move within the
-    /// lesson.
+    /// Returns the app command that `movement` translates to, such as opening the next lesson.
+    /// Returns `None` if the move stays within this lesson.
     pub(crate) fn command_for_move(
         &self,
         movement: Move,
@@ -245,7 +247,8 @@ impl Guide {
             (Move::Step | Move::Confirm, Some(lesson)) => {
                 Some(AppCommand::NextLesson(Arc::clone(lesson)))
             }
-            // One digit too many must not replace the text that the student has just earned.
+            // Refuse a digit right after a task is solved. One extra key press would otherwise open
+            // an experiment, which hides the text that explains the solution.
             (Move::Digit(_), _) if frame.shows_solved_task() => {
                 return Err(InputError::TaskIsFinished);
             }
@@ -258,8 +261,8 @@ impl Guide {
         })
     }
 
-    /// Carries out `movement`, and returns a notice if it has one. If `animates_plots` is set and
-    /// the move advances to a frame with a plot, starts the plot's animation.
+    /// Carries out `movement`, and returns the notice to show, if any. If `animates_plots` is set
+    /// and the move advances to a frame with a plot, starts the plot's animation.
     pub(crate) fn handle_move(
         &mut self,
         movement: Move,
@@ -293,7 +296,8 @@ impl Guide {
             Move::Step | Move::Confirm if is_task => self.change_task(OpenTask::undo_mistake),
             Move::Forward if is_task => self.change_task(OpenTask::redo),
             Move::Step | Move::Confirm if takes_choice => self.confirm_choice(),
-            // → turns the pages too, so one press too many must not give the answer away.
+            // Don't let → reveal an answer. The key also turns pages, so it is easy to press it
+            // once too often.
             Move::Forward if self.would_spoil_question() => Err(InputError::NoAnswerSelected),
             Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => {
                 self.advance_to(self.next_frame_index())
@@ -345,7 +349,7 @@ impl Guide {
         self.advance_to(self.work.page_frame_range(frame_index).start)
     }
 
-    /// Shows the page as it is at first. The student's result stands.
+    /// Returns the current page to its initial state. This doesn't change the student's result.
     fn start_page_over(&mut self) -> Result<(), InputError> {
         for index in self.work.page_frame_range(self.frame_index) {
             self.work.rewind_attempt(index);
@@ -354,7 +358,8 @@ impl Guide {
         self.go_to_start_of_page(self.frame_index)
     }
 
-    /// Goes back over a move of a task, or else to the previous frame.
+    /// Takes back the student's last move in a task. If there is no such move, goes to the previous
+    /// frame.
     fn go_back(&mut self, movement: Move) -> Result<(), InputError> {
         if !self.has_steps_in_task() {
             let previous = self.work.frame_without_spoiler(self.previous_frame_index()?);
@@ -402,7 +407,8 @@ impl Guide {
         self.frame().shows_student_result() && self.choice_state != ChoiceState::Untouched
     }
 
-    /// Returns `true` if the next frame has an answer that the student has neither tried nor seen.
+    /// Returns `true` if the next frame would reveal the answer to a question that the student has
+    /// not just attempted, and whose answer they haven't seen before.
     fn would_spoil_question(&self) -> bool {
         self.frame().is_awaiting_answer()
             && !matches!(self.choice_state, ChoiceState::Picked(_))
@@ -472,12 +478,14 @@ impl Guide {
         self.work.has_steps_in_task(self.frame_index)
     }
 
-    /// Returns `true` if Page Down would show a move again that Page Up has gone back over.
+    /// Returns `true` if the student has gone back with Page Up, so that Page Down would redo a
+    /// move.
     pub(crate) fn has_move_to_retrace(&self) -> bool {
         self.work.moves_to_retrace(self.frame_index) > 0
     }
 
-    /// Returns why the open task can no longer be solved, if that is so.
+    /// Returns the reason why the open task can no longer be solved, if the student has made a
+    /// mistake.
     pub(crate) fn mistake(&self) -> Option<&str> {
         self.task.as_ref()?.mistake()
     }
@@ -496,8 +504,8 @@ impl Guide {
         self.change_task(|task, work| task.apply(work, actions))
     }
 
-    /// Applies `change` to the open task, if there is one, and goes to the next frame if that
-    /// solves it.
+    /// Applies `change` to the open task, if there is one. If the change solves the task, goes to
+    /// the next frame.
     fn change_task<T: Default>(
         &mut self,
         change: impl FnOnce(&mut OpenTask, &mut StudentWork) -> Result<T, InputError>,
@@ -536,8 +544,9 @@ impl Guide {
     /// Returns `true` if that work differs from this window's.
     pub(crate) fn load_progress_of_other_window(&mut self, saved: &LessonProgress) -> bool {
         let own = self.progress();
-        // The other window has started the lesson over, so do the same. Staying on a frame that
-        // reveals an answer would record in the fresh progress that the student has seen it.
+        // If the other window has erased the student's work, erase it here too and go to the start.
+        // Staying on a frame that reveals an answer would record that answer as seen in the new
+        // progress.
         if own.has_work() && !saved.has_work() {
             self.erase_work();
             return true;

@@ -1,9 +1,9 @@
-//! A *guide* leads a student through a lesson, the slides or an FAQ entry, by supplying the text
-//! and the next step.
+//! Leads a student through a lesson, the slides or an FAQ entry, as the
+//! [guide](crate::tui::app::Session) of a session.
 //!
-//! A lesson is a list of [frames](crate::lesson::LessonFrame), one per key press. The [`Guide`]
-//! knows which frame is on screen. `StudentWork` holds what is saved: the answers and the steps in
-//! tasks. Three other types last only while one frame is on screen: the `ChoiceState` in a
+//! A lesson is compiled to a list of [frames](crate::lesson::LessonFrame), and the [`Guide`] tracks
+//! which frame is on screen. `StudentWork` holds the student's answers and their steps in tasks,
+//! which are saved. Three other types are reset whenever the frame changes: the `ChoiceState` of a
 //! question, the `OpenTask`, and the `PlottedRun` of a plot.
 
 mod choice;

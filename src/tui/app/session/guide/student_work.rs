@@ -1,9 +1,10 @@
-//! A student's work in one lesson, kept with the lesson's *frames* (what it shows between two key
-//! presses). In a task, the student's run is an *attempt* until it solves the task, and then a
-//! *solution*.
+//! A student's work in one lesson, stored together with the lesson's [frames](LessonFrame). In a
+//! task, the student's run is called an *attempt* until it solves the task, and a *solution* after
+//! that.
 //!
 //! A run is saved as lines of actions, which are replayed when the lesson opens. If the lesson has
-//! been edited so that they no longer fit, the work is *outdated*: it is set aside, never dropped.
+//! been edited so that those actions no longer fit the task, the work is *outdated*. Outdated work
+//! is set aside: it stays in the saved progress, but is not shown.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -20,7 +21,8 @@ pub(super) struct StudentWork {
     frames: Vec<LessonFrame>,
     /// The student's run in each task, keyed by the task's frame.
     attempts: BTreeMap<usize, RunTree>,
-    /// How many moves Page Up has gone back over in each attempt. This is not saved.
+    /// For each attempt, the number of moves that Page Up has taken back and Page Down would redo.
+    /// This is not saved.
     moves_to_retrace: BTreeMap<usize, usize>,
     /// The frames that show the student's solution to each task, keyed by the task's frame.
     solutions: BTreeMap<usize, Vec<LessonFrame>>,
@@ -60,7 +62,7 @@ impl StudentWork {
         // Solutions come first, because `set_solution` overwrites the task's attempt.
         for (actions_by_page, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
             for (page, actions) in actions_by_page {
-                // `OutdatedAttempt` is the form of any saved work here, outdated or not.
+                // Despite its name, `OutdatedAttempt` here holds work that may still be valid.
                 let work =
                     OutdatedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
                 if !self.try_restore(&work) {
@@ -135,7 +137,8 @@ impl StudentWork {
         }
     }
 
-    /// Returns the title of the task on frame `index` and the student's steps in `run`, if any.
+    /// Returns the title of the task on frame `index`, and the student's steps in `run` as lines of
+    /// actions. Returns `None` if the student has taken no steps.
     fn title_and_action_lines(&self, index: usize, run: &RunTree) -> Option<(String, Vec<String>)> {
         let frame = &self.frames[index];
         let lines = run.action_lines_after_step(frame.run.step_number());
@@ -202,7 +205,8 @@ impl StudentWork {
         if has_seen_outcome || self.frames[index].shows_student_result() { index } else { exercise }
     }
 
-    /// Keeps `run` as the attempt at the task on frame `index`, with nothing to retrace.
+    /// Stores `run` as the attempt at the task on frame `index`, and resets its
+    /// [moves to retrace](Self::moves_to_retrace) to zero.
     pub(super) fn set_attempt(&mut self, index: usize, run: RunTree) {
         self.attempts.insert(index, run);
         self.moves_to_retrace.remove(&index);
@@ -216,7 +220,7 @@ impl StudentWork {
         }
     }
 
-    /// Returns how many moves of the attempt on frame `index` Page Down would show again.
+    /// Returns how many moves Page Down would redo in the attempt on frame `index`.
     pub(super) fn moves_to_retrace(&self, index: usize) -> usize {
         self.moves_to_retrace.get(&index).copied().unwrap_or(0)
     }

@@ -1,6 +1,7 @@
-//! A lesson's *task*, in which the student picks every step to reach a goal. After each move, a
-//! search looks for a solution. If there is none, the student is at a *dead end*, and is told of
-//! their mistake.
+//! A lesson's task, in which the student picks every step to reach a goal.
+//!
+//! After each move, a search looks for a solution. If the search finds that there is none, the
+//! student is at a *dead end*, and the app tells them that they have made a mistake.
 
 use itertools::Itertools;
 
@@ -22,7 +23,7 @@ pub(super) struct OpenTask {
     /// The index of the [lesson's frame](crate::lesson::LessonFrame) that poses the task.
     frame_index: usize,
     hints_given: usize,
-    /// Whether the task opened half played, and has not changed since.
+    /// Whether the task opened with steps that the student took earlier, and has not changed since.
     is_resumed: bool,
     solvability: Solvability,
 }
@@ -38,7 +39,7 @@ enum Solvability {
     Solved,
 }
 
-/// What a request for help has taken back of the student's moves. It is displayed as a notice.
+/// Which of the student's moves were undone when they asked for help. It is displayed as a notice.
 #[derive(strum::Display)]
 pub(super) enum Rewind {
     #[strum(to_string = "Your mistake has been undone.")]
@@ -101,7 +102,8 @@ impl OpenTask {
     ) -> Result<(), InputError> {
         let mut run = self.attempt(work).clone();
         self.task.check_allowed(&run, &actions)?;
-        // A line such as `deliver all` would pick the order, which is the student's job.
+        // Refuse a move that involves several different messages, such as `deliver all`. Choosing
+        // their order is the student's job.
         if !actions.iter().filter_map(Action::envelope).all_equal() {
             return Err(InputError::SeveralMessagesInTask);
         }
@@ -121,14 +123,15 @@ impl OpenTask {
         self.replace_attempt(work, run);
     }
 
-    /// Handles Page Up: goes back over a move, and leaves it for Page Down to show again.
+    /// Handles Page Up by undoing a move, and recording that Page Down should redo it.
     pub(super) fn go_back(&mut self, work: &mut StudentWork) {
         let count = work.moves_to_retrace(self.frame_index);
         self.undo(work);
         work.set_moves_to_retrace(self.frame_index, count + 1);
     }
 
-    /// Handles Page Down: retraces a move that Page Up went back over, or else helps.
+    /// Handles Page Down by redoing a move that Page Up has undone. If there is no such move,
+    /// undoes the student's mistake or shows the next step of a solution.
     pub(super) fn go_on(&mut self, work: &mut StudentWork) -> Result<Option<Rewind>, InputError> {
         if work.moves_to_retrace(self.frame_index) == 0 {
             return self.undo_mistake_or_show_step(work);
@@ -159,8 +162,9 @@ impl OpenTask {
         InputError::NoMoveMade(self.task.refusal_of_other_moves())
     }
 
-    /// Rewinds from a dead end, where no hint could be followed, and shows the next hint. Once all
-    /// hints have been shown, helps as Page Down does.
+    /// Shows the next hint. If the student is at a dead end, also undoes their mistake, because
+    /// they couldn't follow the hint from there. Once all hints have been shown, calls
+    /// [`Self::undo_mistake_or_show_step`] instead.
     pub(super) fn give_hint(
         &mut self,
         work: &mut StudentWork,
@@ -173,8 +177,8 @@ impl OpenTask {
         Ok(self.undo_to_solvable_state(work))
     }
 
-    /// Rewinds from a dead end, or else takes the next step of a solution. If it knows neither of a
-    /// mistake nor of a solution, restarts the task.
+    /// Undoes the student's mistake if they are at a dead end, and otherwise takes the next step of
+    /// a solution. If neither a mistake nor a solution can be found, restarts the task.
     fn undo_mistake_or_show_step(
         &mut self,
         work: &mut StudentWork,
@@ -187,7 +191,8 @@ impl OpenTask {
             self.apply(work, vec![action])?;
             return Ok(None);
         }
-        // The key may have come before the verdict on a mistake, which the room should see first.
+        // The search may still be running. If finishing it reveals a mistake, stop here, so that
+        // the user sees the explanation before another key press undoes the mistake.
         self.finish_search(work);
         if self.mistake().is_some() {
             return Ok(None);
@@ -230,7 +235,8 @@ impl OpenTask {
         }
     }
 
-    /// Returns `None` if there is no mistake to undo.
+    /// Undoes steps until the student is no longer at a dead end. Returns `None` if there was no
+    /// mistake to undo.
     fn undo_to_solvable_state(&mut self, work: &mut StudentWork) -> Option<Rewind> {
         let mut rewind = None;
         while self.mistake().is_some() && work.has_steps_in_task(self.frame_index) {

@@ -1,5 +1,5 @@
-//! The text below a lesson's picture, and the position in the header. Both depend on the current
-//! *frame*, which is what the lesson shows between two key presses.
+//! Builds the text below a lesson's picture, and the labels in the header, for the current
+//! [frame](crate::lesson::LessonFrame).
 
 use std::collections::BTreeSet;
 
@@ -16,8 +16,9 @@ use crate::tui::scene::{SceneInput, vote_grid};
 /// The text of a frame, and the answers to pick from.
 #[derive(Clone, Default)]
 pub struct TextPanel {
-    /// Why an answer is right or wrong, why a move was a mistake, or a hint, in Markdown. It goes
-    /// below the text and the banner with the `grade`. It is empty if there is nothing to explain.
+    /// The feedback on an answer or a mistake, or a hint, in Markdown. It is drawn below the
+    /// frame's text and below the banner that shows the `grade`. It is empty if there is nothing to
+    /// explain.
     pub explanation: String,
     /// The text, in Markdown.
     pub markdown: String,
@@ -32,7 +33,7 @@ pub struct TextPanel {
 }
 
 impl TextPanel {
-    /// Returns `true` if the explanation is about an answer or a mistake, and so is not a hint.
+    /// Returns `true` if the explanation is feedback on an answer or a mistake, rather than a hint.
     pub const fn has_feedback(&self) -> bool {
         !self.explanation.is_empty() && (!self.is_task || self.grade.is_some())
     }
@@ -113,7 +114,8 @@ fn task_grade(guide: &Guide) -> Option<Grade> {
     }
 }
 
-/// Returns the explanation of the mistake, or else the latest hint, or else an empty string.
+/// Returns the explanation of the student's mistake if there is one, and otherwise the latest hint.
+/// Returns an empty string if there is neither.
 fn mistake_or_hint(guide: &Guide) -> String {
     match (guide.mistake(), guide.latest_hint()) {
         (Some(reason), _) => reason.to_owned(),
@@ -133,8 +135,8 @@ pub(crate) fn position_label(guide: &Guide) -> String {
     page + &frame_counter(guide).unwrap_or_default()
 }
 
-/// Returns a label for a question or task that looks untouched, but that the student did earlier.
-/// On any other frame, the label is empty.
+/// Returns `already solved` or `already answered` if the student did this task or question earlier,
+/// because the frame itself doesn't show that. Returns an empty string otherwise.
 pub(crate) fn earlier_work_label(guide: &Guide) -> &'static str {
     let (work, index) = (guide.work(), guide.frame_index());
     if work.solution(index).is_some() {
