@@ -1,8 +1,9 @@
 //! The app commands by which the user changes the course of a run: deliveries, faults and
 //! takeovers.
 //!
-//! In a lesson, they act on a copy of the page's run, called an *experiment*. The exception is an
-//! open task, where a move either changes the page's own run or is refused.
+//! In a lesson, these commands act on an [experiment](crate::tui::app::Session) with a copy of the
+//! page's run. The exception is an open task, where a move either changes the page's own run or is
+//! refused.
 
 use std::collections::BTreeSet;
 
@@ -94,7 +95,7 @@ pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> UpdateResult {
 }
 
 /// Gives two leaders different commands for one slot, and queues the steps by which the second
-/// takes over. Returns a notice that says which leader wants which command.
+/// leader takes over. Returns a notice that says which leader has which command.
 pub(crate) fn start_rival_commands(play: &mut FreePlay) -> UpdateResult {
     let rivals = plan_rival_commands(play.run())?;
     play.pause();

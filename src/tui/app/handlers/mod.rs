@@ -1,7 +1,7 @@
 //! The functions that `App::update` calls for the app commands that take more than a line.
 //!
-//! A function that takes a `FreePlay` is called through `Workspace::change_run_or_fork`, so in a
-//! lesson it acts on a copy of the page's run.
+//! A function that takes a `FreePlay` is normally called through `Workspace::change_run_or_fork`,
+//! so in a lesson it acts on a copy of the page's run.
 
 pub(super) mod autoplay;
 pub(super) mod interventions;

@@ -32,7 +32,8 @@ pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -
     Ok(follow_up)
 }
 
-/// Opens `page` (from 1) of `lesson` on its own. Nothing that the user does there is saved.
+/// Opens `page` (from 1) of `lesson` on its own. Answers and steps on that page are not saved as
+/// progress in the lesson.
 pub(crate) fn faq_entry(
     workspace: &mut Workspace,
     lesson: &Arc<Lesson>,
@@ -44,8 +45,8 @@ pub(crate) fn faq_entry(
     Ok(FollowUp::notice_if(is_exercise, notice))
 }
 
-/// Replaces the run with a new one that has the same settings and starting point. A run that has
-/// nothing else is already as good as new, so it stays.
+/// Replaces the run with a new one that has the same settings and starting point. If the run
+/// [is still blank](FreePlay::is_blank), keeps it and tells the user so.
 pub(crate) fn new_run(workspace: &mut Workspace) -> UpdateResult {
     let session = workspace.session_mut()?;
     if session.read_as_free_play(FreePlay::is_blank) {
@@ -59,10 +60,12 @@ pub(crate) fn new_run(workspace: &mut Workspace) -> UpdateResult {
         "Started a new run with the same settings. The earlier one is in Saved runs.",
         &play,
     );
-    // A run that was opened from a file isn't among the saved runs until it changes.
+    // Force a save of the old run. If it was opened from a file and hasn't changed, it isn't among
+    // the saved runs yet.
     workspace.mark_unsaved();
     workspace.replace(play.into());
-    // The home screen resumes the newest saved run, which would otherwise be the earlier one.
+    // Save the new run too. The home screen resumes the newest saved run, which would otherwise be
+    // the old run.
     workspace.mark_unsaved();
     Ok(FollowUp::Notice(notice))
 }

@@ -6,8 +6,8 @@ use crate::tui::app::input::OptionsMenuValues;
 use crate::tui::app::session::free_play::{FreePlay, UnsafeSetting, options, what_if};
 use crate::tui::app::workspace::Workspace;
 
-/// Applies `values` to the run. The cluster and the quorum sizes can't change in mid-run, so
-/// changing them replaces the run with a [`what_if`]: a replay with the new values.
+/// Applies `values` to the run. The cluster and the quorum sizes can't change in the middle of a
+/// run, so changing them replaces the run with a [`what_if`].
 pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> UpdateResult {
     let current = current_options(workspace, values.shows_outcome)?;
     if *values == current {

@@ -13,8 +13,8 @@ pub(crate) fn request_write(workspace: &Workspace, name: &str, may_replace: bool
     Ok(FollowUp::Effect(Effect::WriteFile { path, contents: scenario.to_ron(), may_replace }))
 }
 
-/// Records that the run is in the file `path`. Adds a warning to `notice` if a replay of that file
-/// leaves out a change.
+/// Records that the run has been written to the file `path`. Adds a warning to `notice` if the user
+/// has undone a change, because a replay of the file leaves that change out.
 pub(crate) fn finish_write(workspace: &mut Workspace, path: &str, notice: &str) -> UpdateResult {
     let session = workspace.session_mut()?;
     if session.free_play().is_some() {

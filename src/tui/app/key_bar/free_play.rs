@@ -15,8 +15,9 @@ pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
     hints.push(KeyHint::new(AppCommand::Counterexample));
     hints.extend(repair_commands().map(KeyHint::new));
     if play.is_finished_experiment() && !play.is_playing() {
-        // This run was opened from another screen, and has no steps left. A phone's main button is
-        // the first key: make that "leave" or, if the cluster is stuck, a repair such as "restart".
+        // The experiment has no steps left, so offer "leave". Put it first, because a phone shows
+        // the first key as its main button. If the cluster is stuck, put it after the repair keys,
+        // such as "restart".
         let is_stuck = ProgressVerdict::of(play.run().state(), play.run().clock()).is_stuck();
         let place = if is_stuck { hints.len() } else { 0 };
         hints.insert(place, KeyHint::labeled(Move::ClickerNext, "leave"));

@@ -1,5 +1,5 @@
 //! The keys that the bottom row offers in a lesson, the most important first. They depend on the
-//! current *frame*, which is what the lesson shows between two key presses. On a question:
+//! current [frame](crate::lesson::LessonFrame). For example, a question offers:
 //!
 //! ```text
 //! [1-2] answer  [PgDn] show the answer  [←] back  [f] faults  [?] help  [q] home
@@ -121,15 +121,16 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
         None if guide.mistake().is_some() => vec![step("undo the mistake").with_keys("Space/PgDn")],
         None => Vec::new(),
     };
-    // In each of those cases, Page Down does what that entry says.
+    // If there is already an entry, Page Down does what that entry says. Otherwise, Page Down shows
+    // a step of the solution.
     let page_down_reveals = hints.is_empty();
     if scene_input.next_message().is_none()
         && task.allows_kind(scene_input.run.get_or_replay(), ActionKind::Deliver)
     {
         hints.push(KeyHint::new(Move::Digit(1)).available_if(can_deliver));
     }
-    // A partition has three keys. Two of them go last, so that they don't push the keys of other
-    // actions off a narrow screen.
+    // Three keys create partitions. List the two that cut a single link last, so that they don't
+    // push the keys of other actions off a narrow screen.
     let link_cuts = [&CUT_LINK, &CUT_ONE_WAY].map(|cut| AppCommand::Open(Menu::Target(cut)));
     let (link_cuts, other_moves): (Vec<_>, Vec<_>) =
         allowed_moves(scene_input).partition(|hint| link_cuts.contains(&hint.command));

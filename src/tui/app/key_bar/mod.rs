@@ -4,8 +4,9 @@
 //! [Space] step [>] milestone [←] back [f] faults [p] preempt  [?] help  [q] home
 //! ```
 //!
-//! The most important keys come first, because a narrow screen drops keys from the end, though it
-//! keeps "help" and `q`. Menus, prompts and the home screen pick their own keys.
+//! The most important keys come first, because a narrow screen drops keys from the end of the list.
+//! The keys for help and `q` are always kept. Menus, prompts and the home screen pick their own
+//! keys.
 
 mod free_play;
 mod lesson;
@@ -26,7 +27,8 @@ pub(crate) fn session_key_hints(session: &Session, workspace: &Workspace) -> Vec
         Mode::FreePlay(play) => free_play_hints(play),
         Mode::Guided(guide) => lesson_hints(guide, input),
     };
-    // Looking for a counterexample would record a plot's steps, so only its own key does that.
+    // Offer `B` only if there is a counterexample to suggest. Look for one only if `B` is in the
+    // list, because on a page with a plot, looking would replay all of the plot's steps.
     hints.retain(|hint| {
         hint.command != AppCommand::Counterexample || counterexample_to_suggest(workspace).is_some()
     });
@@ -55,8 +57,9 @@ fn quit_label(workspace: &Workspace) -> &'static str {
     }
 }
 
-/// Returns how to show a key that has nothing to act on. "Restart" and the other repairs are the
-/// first to go if room is short. Any other key keeps its place, so that its neighbors don't shift.
+/// Returns how to show a key that has nothing to act on. A repair key, such as "restart", is the
+/// first to be dropped if the bar is too narrow. Any other key stays in place, so that its
+/// neighbors don't shift.
 fn availability_when_unusable(command: &AppCommand) -> KeyAvailability {
     if repair_commands().contains(command) {
         KeyAvailability::Irrelevant

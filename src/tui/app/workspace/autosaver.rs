@@ -1,7 +1,8 @@
 //! Decides when the session on screen is saved, and under which name.
 //!
-//! That session is saved before it is closed or another opens on top. It has unsaved work if its
-//! [`Revision`] (its version) differs from the saved one.
+//! Only that session needs to be tracked, because a session is saved before it closes or another
+//! opens on top of it. A session has unsaved work if its [`Revision`] differs from the revision
+//! that was saved last.
 
 use std::time::Duration;
 
@@ -35,7 +36,8 @@ impl Autosaver {
     pub(crate) fn new_run_file(&mut self) -> SaveFileKey {
         self.run_file_count += 1;
         let (window, number) = (&self.window_id, self.run_file_count);
-        // A new run and the one before it are saved within one second, so their names must sort.
+        // Pad the number with zeros so that the names sort in order of creation. A new run and the
+        // previous run are saved within the same second, so their times can't order them.
         SaveFileKey::Run(format!("{window}-{number:04}"))
     }
 
@@ -47,7 +49,8 @@ impl Autosaver {
         self.saved_revision = None;
     }
 
-    /// Returns what to write if `session` has changed, and from then on counts it as saved.
+    /// Returns the data to write if `session` has changed since it was last saved, and marks the
+    /// session as saved.
     pub(crate) fn take_changes(&mut self, session: &Session) -> Option<SaveData> {
         let revision = Some(session.revision());
         if self.saved_revision == revision {
@@ -57,7 +60,7 @@ impl Autosaver {
         save_data(session)
     }
 
-    /// Lets `elapsed` pass, and returns `true` if a periodic save is due.
+    /// Advances the timer by `elapsed`, and returns `true` if a periodic save is due.
     pub(crate) fn tick(&mut self, elapsed: Duration) -> bool {
         self.since_periodic_save += elapsed;
         let is_due = self.since_periodic_save >= SAVE_INTERVAL;

@@ -1,7 +1,8 @@
 //! The user's work: the library of lessons and saved runs, and the stack of open [`Session`]s.
 //!
-//! Crashing a node on a lesson's page doesn't change the lesson. [`Workspace::change_run_or_fork`]
-//! *forks* an *experiment* instead: a session with a copy of the run, pushed on top of the lesson.
+//! Changing the run on a lesson's page, for example by crashing a node, doesn't change the lesson.
+//! Instead, [`Workspace::change_run_or_fork`] pushes an [experiment](Session) on top of the lesson,
+//! and applies the change there.
 
 mod autosaver;
 pub(super) mod save_status;
@@ -18,7 +19,8 @@ use crate::engine::syntax::{FileError, Scenario};
 use crate::lesson::format::Lesson;
 use autosaver::Autosaver;
 
-/// The library and the open sessions. A session is saved before it closes or another covers it.
+/// The library and the open sessions. A session is saved before it closes, and before another
+/// session opens on top of it.
 #[derive(Default)]
 pub struct Workspace {
     library: ContentLibrary,
@@ -42,7 +44,7 @@ impl Workspace {
         &self.library
     }
 
-    /// Returns the current time in seconds since the Unix epoch, which dates the saved runs.
+    /// Returns the current time in seconds since the Unix epoch. Saves are stamped with this time.
     pub const fn unix_time(&self) -> u64 {
         self.unix_time
     }
@@ -73,8 +75,10 @@ impl Workspace {
         self.sessions.iter().filter_map(Session::file)
     }
 
-    /// Returns the file of the open lesson, unless that lesson is built in. An FAQ entry doesn't
-    /// count: it has none of the student's progress, which a reload would then overwrite.
+    /// Returns the source file of the open lesson, unless that lesson is built in.
+    ///
+    /// Also returns `None` for an FAQ entry. Its session doesn't hold the student's progress, so
+    /// reloading the lesson from that session would overwrite the saved progress.
     pub fn file_of_open_custom_lesson(&self) -> Option<&String> {
         let session = self.sessions.first().filter(|session| session.file().is_some())?;
         let lesson = &session.frame()?.lesson;
@@ -82,7 +86,8 @@ impl Workspace {
         is_custom.then_some(&lesson.file)
     }
 
-    /// Returns the file of the open run or lesson, not counting an experiment on top of it.
+    /// Returns the file that the open run or lesson is saved to. Experiments that are open on top
+    /// of it are ignored.
     pub fn current_save_file_key(&self) -> Option<&SaveFileKey> {
         let (bottom, above) = self.sessions.split_first()?;
         let above = above.iter().rev().filter(|session| !session.is_experiment());
@@ -120,10 +125,12 @@ impl Workspace {
         self.push_at_own_speed(session);
     }
 
-    /// Replaces the run on screen with its `replay` in another cluster. Both can be reopened later.
+    /// Replaces the run on screen with `replay`, its replay in another cluster. Both runs can be
+    /// reopened later.
     pub(super) fn replace_with_what_if(&mut self, replay: Session) {
-        // An unchanged run is normally not saved, because it is in a file or a lesson already. A
-        // prepared run, such as one that the model checker found, is in neither, so force a save.
+        // Force a save if the original is a prepared run, such as one that the model checker found.
+        // An unchanged run is normally not saved because a file or a lesson already contains it,
+        // but that is not true of a prepared run.
         let original = self.sessions.last().and_then(Session::free_play);
         if original.is_some_and(FreePlay::is_prepared) {
             self.autosaver.mark_unsaved();
@@ -137,9 +144,11 @@ impl Workspace {
         self.sessions.clear();
     }
 
-    /// Applies `change` to the run on screen. On a lesson's page, forks an experiment and applies
-    /// it there instead. The experiment opens only if `change` succeeds. Its first state is the one
-    /// after the change, so one step back closes it and returns to the page. An open task refuses.
+    /// Applies `change` to the run on screen.
+    ///
+    /// On a lesson's page, forks an experiment and applies `change` there instead. The experiment
+    /// starts at the state after the change, so one step back closes it and returns to the page. If
+    /// `change` fails, no experiment opens. While a task is open, every change is refused.
     pub(super) fn change_run_or_fork<T>(
         &mut self,
         change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
@@ -164,8 +173,9 @@ impl Workspace {
         Ok(result)
     }
 
-    /// Like [`Self::change_run_or_fork`], for a change after which another leader should be able to
-    /// take over. If the run comes from a page that has only one leader, first adds a second.
+    /// Like [`Self::change_run_or_fork`], but for a change that needs a rival leader, such as a
+    /// leader's crash. If the run comes from a page that has only one leader, tries to add a second
+    /// leader first.
     pub(super) fn change_run_with_rival(
         &mut self,
         change: impl FnOnce(&mut FreePlay) -> UpdateResult,
@@ -184,7 +194,8 @@ impl Workspace {
         let Some(original) = original else {
             return Ok(follow_up);
         };
-        // Other branches don't carry over to the new cluster, so they keep the old file.
+        // The run with the second leader has only the current branch. If the original has steps
+        // beyond the current run, continue in a new file, so that the old file keeps those steps.
         let has_other_steps =
             original.run().step_count_in_all_branches() > original.run().step_number() as usize;
         let added = if was_free_play && has_other_steps {
@@ -202,8 +213,9 @@ impl Workspace {
         })
     }
 
-    /// Loads `text`, the saved run `file_stem`, up to its first error. If the file has an error, or
-    /// another Paxoscope window may write it, later changes are saved to a new file.
+    /// Loads the saved run `file_stem` from `text`, up to the first action that fails. If an action
+    /// fails, or if another Paxoscope window may write the file, later changes are saved to a new
+    /// file.
     pub(super) fn load_run(
         &mut self,
         file_stem: &str,
@@ -226,15 +238,15 @@ impl Workspace {
         Ok((session, error))
     }
 
-    /// Adds the lesson `text` to the library, and loads it exactly where it was left. Also returns
-    /// a warning if it takes the place of a lesson with another title.
+    /// Adds the lesson `text` to the library, and loads it exactly where the user left off. Also
+    /// returns a warning if it replaces a lesson that has the same id but a different title.
     pub(super) fn load_lesson(
         &mut self,
         name: &str,
         text: &str,
     ) -> Result<(Session, Option<String>), FileError> {
         let lesson = Lesson::parse(name, text)?;
-        // A version that doesn't run must not replace the one in the library.
+        // Check that the new version runs before it replaces the version in the library.
         Session::lesson(&Arc::new(lesson.clone()))?;
         self.save_if_changed();
         let earlier_lessons = self.library.custom_lessons().to_vec();
@@ -270,7 +282,7 @@ impl Workspace {
         let Some(old) = self.sessions.first().and_then(Session::guide) else {
             return Ok(None);
         };
-        // A version that doesn't run must not replace the one in the library.
+        // Check that the new version runs before it replaces the version in the library.
         Session::lesson(&Arc::new(lesson.clone()))?;
         let open_progress = old.progress();
         let lesson = self.library.add_or_replace_lesson_by_file(lesson);
@@ -328,8 +340,8 @@ impl Workspace {
         }
     }
 
-    /// Saves any changes, except that a long run waits for [`Self::tick`]: saving it now would
-    /// delay the next key press.
+    /// Saves any changes, unless the session is free play with a long run. Saving a long run now
+    /// would delay the next key press, so that is left to [`Self::tick`].
     pub(super) fn save_unless_run_is_long(&mut self) {
         let is_long = |session: &Session| {
             session.guide().is_none()
@@ -341,7 +353,8 @@ impl Workspace {
         }
     }
 
-    /// Lets `elapsed` pass. Twice a second, saves and asks the caller to look for changed files.
+    /// Advances time by `elapsed`. Twice a second, saves any changes and asks the caller to look
+    /// for changed files.
     pub(super) fn tick(&mut self, elapsed: Duration) {
         if self.autosaver.tick(elapsed) {
             self.save_if_changed();

@@ -1,4 +1,4 @@
-//! Whether saving works, and the warning before quitting while it doesn't.
+//! Tracks whether saving is failing, and warns the user before they quit with unsaved work.
 
 use crate::tui::app::effect::Effect;
 
@@ -35,17 +35,18 @@ impl SaveStatus {
         self.has_just_warned = false;
     }
 
-    /// Records a new `error`, or with `None` that all changes are saved. Returns what to tell the
-    /// user.
+    /// Records a new save error. `None` means that all changes are now saved. Returns the notice to
+    /// show, if any.
     pub(crate) fn update_error(&mut self, error: Option<String>) -> Option<String> {
         self.error = error;
         match &self.error {
-            // Don't replace the warning on screen, which says how to quit anyway.
+            // Keep the current warning on screen, because it says how to quit without saving.
             Some(_) if self.has_just_warned => None,
             Some(error) => Some(format!("Can't save: {error}. Paxoscope will keep trying.")),
             None => {
                 self.has_just_warned = false;
-                // The user may only have deleted the run that couldn't be saved.
+                // Don't say that saving works again. The user may just have deleted the run that
+                // couldn't be saved.
                 Some("Everything is saved now.".to_owned())
             }
         }
