@@ -1,12 +1,11 @@
-//! What the user adds to a run tree: branches, captions and undo groups.
+//! What the user adds to a [`RunTree`]: branches, captions and undo groups.
 //!
-//! A *caption* is a text that is attached to a step, saved with the run, and shown when the run
-//! reaches that step. An *undo group* is a series of steps that are undone and redone together,
-//! such as the four deliveries of `phase1 L0 A0 A1`. Groups are saved too.
+//! A *caption* is text that is attached to a step and shown when the run reaches that step.
+//! Captions and undo groups are saved with the run.
 //!
-//! Each group is one *change*: a crash, or anything else that the user did to the run. Whoever
-//! undoes a crash wants to see the run without it, so a replay bypasses the change that was undone
-//! last, until it is redone.
+//! In this module, to *replay* is to step forward through recorded steps. A user who undoes a
+//! change, such as a crash, usually wants to see the run without it. A replay therefore bypasses
+//! the most recently undone change until the user redoes it.
 
 use indexmap::IndexSet;
 
@@ -14,8 +13,8 @@ use super::cursor_tree::{ROOT, TreeNodeId};
 use super::run_tree::{RunTree, UndoGroupPosition};
 use crate::engine::sim::{Action, Step};
 
-/// A branch: the part of a run after it forks from its parent branch. The *first branch* is the
-/// trunk of the tree, and has no parent.
+/// One branch of a [`RunTree`], from the step at which it forks from its parent branch to its last
+/// step. The *first branch* starts at the initial state and has no parent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BranchInfo {
     /// The last node.
@@ -37,11 +36,12 @@ impl RunTree {
         self.split_into_branches(|node| self.first_child(node))
     }
 
-    /// Returns the step by which a list can name the branch that ends at `end`, or `None` if the
-    /// tree has no steps.
+    /// Returns the step that best identifies, in a list, the branch that ends at `end`. Returns
+    /// `None` if the tree has no steps.
     ///
-    /// Only the steps after the branch's last fork are its own. If the user intervened in them, as
-    /// with `crash A1`, this is the first such step. Otherwise it is the first of them all.
+    /// Only the steps after the branch's last fork are considered, because other branches share the
+    /// earlier ones. The result is the first of those steps that begins a change by the user, such
+    /// as `crash A1`. If there is no such change, it is the first step after the fork.
     pub(crate) fn distinguishing_step(&self, end: TreeNodeId) -> Option<&Step> {
         let is_own = |&node: &TreeNodeId| node != ROOT && self.nodes.children(node).len() < 2;
         let own_nodes: Vec<_> = self.nodes.ancestors(end).take_while(is_own).collect();
@@ -121,7 +121,7 @@ impl RunTree {
         }
     }
 
-    /// Returns `true` if a change has been undone anywhere ahead, so that a replay leaves it out.
+    /// Returns `true` if the steps ahead include an undone change, which a replay will bypass.
     pub(crate) const fn has_undone_change(&self) -> bool {
         self.undone_change.is_some()
     }
@@ -146,7 +146,7 @@ impl RunTree {
 
 // Undo groups.
 impl RunTree {
-    /// Groups the steps after step number `step`, up to the current state.
+    /// Makes one undo group of the steps after step number `step`, up to the current state.
     #[doc(hidden)]
     pub fn group_steps_since(&mut self, step: u32) {
         let mut position = UndoGroupPosition::First;
@@ -156,8 +156,8 @@ impl RunTree {
         }
     }
 
-    /// If the current state is inside a group, makes the rest of it a group of its own. Undo and
-    /// redo then both stop here.
+    /// If the current state is inside an undo group, makes the group's remaining steps a separate
+    /// group. Undo and redo then both stop at this state.
     pub(crate) fn split_undo_group(&mut self) {
         for child in self.nodes.children(self.current_node_id()).to_vec() {
             if self.continues_undo_group(child) {
@@ -173,7 +173,8 @@ impl RunTree {
             self.back();
         }
         let first = self.current_node_id();
-        // One delivery only picks the order of messages, whether it was typed or taken by a key.
+        // Don't record a single delivery as an undone change, whether it was typed or picked with a
+        // key. It only chooses the order of the messages, so a replay should still take it.
         let is_one_delivery =
             first == last && matches!(self.last_action(), Some(Action::Deliver(_)));
         let has_moved = self.back();
@@ -183,8 +184,8 @@ impl RunTree {
         has_moved
     }
 
-    /// Returns `true` if a redo from here would bring back the crash, or other change to the run,
-    /// that the user undid last.
+    /// Returns `true` if a redo from the current state would restore the most recently undone
+    /// change.
     pub(crate) fn is_before_undone_change(&self) -> bool {
         self.undone_change.is_some_and(|node| self.redo_node() == Some(node))
     }
@@ -214,7 +215,8 @@ impl RunTree {
         self.nodes[last].undo_position = UndoGroupPosition::Continuation;
     }
 
-    /// Makes the step that leads to `node` the first of a group, unless it is part of one already.
+    /// Starts an undo group at the step that leads to `node`, unless that step is already in a
+    /// group.
     pub(super) fn start_undo_group_at(&mut self, node: TreeNodeId) {
         if !self.is_in_undo_group(node) {
             self.nodes[node].undo_position = UndoGroupPosition::First;
@@ -229,10 +231,12 @@ impl RunTree {
 
 // Replaying recorded steps.
 impl RunTree {
-    /// Returns the recorded step that a replay takes next. That is the step ahead or, in place of
-    /// an undone change, the newest alternative that is no change.
+    /// Returns the node of the recorded step that a replay takes next. That is normally the next
+    /// step ahead. If that step begins the undone change, the result is instead the newest other
+    /// step from this state that is not in an undo group.
     ///
-    /// Returns `None` if there is no such step, or if the timing has been changed here.
+    /// Returns `None` if there is no such step, or if the step was recorded with timing settings
+    /// other than the current ones.
     pub(crate) fn node_to_replay(&self) -> Option<TreeNodeId> {
         let next = self.redo_node()?;
         if Some(next) != self.undone_change {
@@ -254,8 +258,9 @@ impl RunTree {
         };
         let was_undone = self.undone_change == Some(node);
         self.jump(node);
-        // A change may begin with a step that would have come anyway, such as an election. That
-        // step leaves the change, and the rest stays undone.
+        // If this step begins the undone change, remove it from the group and leave the rest of the
+        // change undone. A change may begin with a step that would have happened anyway, such as an
+        // election.
         if was_undone
             && let Some(rest) = self.redo_node().filter(|&next| self.continues_undo_group(next))
         {

@@ -1,8 +1,11 @@
 //! Assigns the keyboard's number keys, 1 to 9, to the messages in flight.
 //!
-//! A message's *digit* is the key that delivers it, and is shown beside the message. A *bundle* is
-//! a set of messages that differ only in their slot and command, like the p2a messages that a
-//! new leader sends to one acceptor. A bundle usually shares one digit.
+//! A message's *digit* is the number key that delivers it. The screen shows the digit beside the
+//! message.
+//!
+//! A *bundle* is a set of messages that differ only in their slot and command. For example, the p2a
+//! messages that a new leader sends to one acceptor are a bundle. A bundle usually shares one
+//! digit, which delivers its messages one at a time, oldest first. [`Digits`] has the exact rules.
 
 use std::sync::Arc;
 
@@ -16,7 +19,8 @@ use crate::engine::sim::Envelope;
 pub struct Bundle {
     sender_and_receiver: [ProcessId; 2],
     kind: MessageKind,
-    /// The message's ballot, and that of its request. They differ only in a rejection.
+    /// The message's own ballot, and the ballot of the request that it makes or answers. The two
+    /// differ only in a rejection.
     ballots: [Option<Ballot>; 2],
 }
 
@@ -39,7 +43,7 @@ impl Bundle {
 ///   messages. It loses the digit if the bundle grows to three, or if a crash or partition blocks
 ///   its delivery.
 /// - When a message loses its digit, usually by being delivered, the digit passes to the next
-///   message of the bundle, or else to the message's reply.
+///   message of the bundle. If there is no such message, it passes to the message's reply.
 /// - If all nine digits are in use, further messages wait for a free digit.
 #[derive(Clone, Debug, Default)]
 pub struct Digits {
@@ -109,7 +113,7 @@ impl Digits {
         messages: &[(&Arc<Envelope>, bool)],
     ) -> Option<Arc<Envelope>> {
         let bundle = Bundle::of(old_owner);
-        // The rest of the bundle is older than the reply, so the search finds it first.
+        // The rest of the bundle is older than the reply, so this search prefers the bundle.
         let (successor, _) = messages.iter().find(|&&(envelope, is_new)| {
             let is_same_bundle = bundle.is_some() && Bundle::of(envelope) == bundle;
             let is_reply = is_new && (envelope.from, envelope.to) == (old_owner.to, old_owner.from);

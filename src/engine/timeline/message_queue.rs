@@ -1,8 +1,8 @@
 //! Tracks the age of the messages in flight, and picks the one to deliver by default.
 //!
 //! The network itself is an unordered multiset. Each state's queue is derived from the previous
-//! state's, and shares most of its memory. A message is *held* while its receiver is down or its
-//! link is cut, and *deliverable* otherwise.
+//! state's queue, and shares most of its memory. A message is deliverable unless its receiver is
+//! down or its link is cut.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -30,27 +30,29 @@ pub struct InFlightMessage<'a> {
 pub(super) struct MessageQueue {
     /// Keyed by the step that sent the message, and by its order within that step.
     messages: OrdMap<(u32, usize), Arc<Envelope>>,
-    /// Each message's *digit*: the key from 1 to 9 that the user presses to deliver it.
+    /// The [digits](super::digits) of the messages.
     pub(super) digits: Digits,
     /// The row on screen of each message that has a digit.
     pub(super) rows: LabelRows,
 }
 
-/// The priority of a *link*: of all messages from one process to another, which therefore stay in
-/// order. Earlier variants are delivered first.
+/// The priority of a link from one process to another. Earlier variants are delivered first. All
+/// messages on a link share its priority, so they stay in order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum LinkPriority {
     /// From an acceptor to a leader whose election is under way.
     ElectionReply,
-    /// From such a leader to an acceptor.
+    /// From a leader whose election is under way to an acceptor.
     ElectionRequest,
-    /// A link that carries a rejection, so that a preemption follows right on its cause.
+    /// A link that carries a rejection. It comes early, so that a preemption happens right after
+    /// the step that caused it.
     Rejection,
     Ordinary,
     /// An ordinary request to an acceptor. It comes late, so that the reply to one request is
     /// delivered before the next request. That keeps few messages in flight.
     ToAcceptor,
-    /// What an election has left over. It would otherwise come between the win and phase 2.
+    /// A link with messages that are left over from an election. It comes last, so that they aren't
+    /// delivered between the end of the election and the winner's phase 2.
     Leftover,
 }
 
@@ -67,27 +69,33 @@ impl LinkPriority {
         let carries_phase1 =
             carries(|message| matches!(message, Message::P1a { .. } | Message::P1b { .. }));
         let is_duel = world.context().options.on_preempted == OnPreempted::Rescout;
-        // In a duel, an election goes on after the win, until all acceptors have adopted its ballot.
+        // In a duel, treat an election as under way until all its p1a and p1b messages have been
+        // delivered, even if the leader has already won.
         if leader.is_scouting() || is_duel && carries_phase1 {
             return if is_request { Self::ElectionRequest } else { Self::ElectionReply };
         }
-        // In a duel, the first rejection starts an election. The old ballot's other requests would
-        // then be rejected in the middle of it. So both are ordinary, and the older requests go
-        // first.
+        // In a duel, rejections get no special priority. The first rejection starts a new election,
+        // and the old ballot's remaining requests would then be rejected in the middle of that
+        // election. With equal priorities, those requests go first because they are older.
         if !is_duel && carries(Message::is_rejection) {
             return Self::Rejection;
         }
 
-        // A candidate is no successor yet: behind a partition, it may never win.
+        // Only an active leader counts as a successor. A leader that is still in phase 1 may never
+        // win, for example if a partition cuts it off.
         let active = world.cluster().leaders().filter(|&id| world.leader_state(id).active);
         let successor = world.current_leader_among(active).filter(|other| other.id != leader.id);
-        // A duel goes on only if the loser is rejected before the winner has its votes.
+        // While the successor is in phase 2, the messages of the other leaders wait. A duel is the
+        // exception, because it continues only if the loser is rejected before the winner has
+        // collected its votes.
         let waits_for_successor =
             !is_duel && successor.is_some_and(|successor| !successor.commanders.is_empty());
         if waits_for_successor || is_request && carries_phase1 {
             return Self::Leftover;
         }
-        // If an outdated leader got more proposals first, its doomed p2a messages would pile up.
+        // Don't delay the requests of a leader that has been replaced but is still active. It would
+        // receive more proposals in the meantime, and would pile up p2a messages that can't
+        // succeed.
         let is_outdated = leader.active && successor.is_some();
         if is_request && !is_outdated { Self::ToAcceptor } else { Self::Ordinary }
     }
@@ -143,7 +151,8 @@ impl MessageQueue {
 
     /// Returns the oldest deliverable message of the most urgent [`LinkPriority`]. Messages to or
     /// from a slowed-down node come after the others, and messages from a node that has crashed
-    /// come last. Within a priority, only the `p1a` messages of one broadcast overtake each other.
+    /// come last. The `p1a` messages of one broadcast may be delivered out of order: see
+    /// [`next_p1a_of_oldest_broadcast`].
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
         let deliverable =
             self.messages.values().map(Arc::as_ref).filter(|envelope| !world.is_held(envelope));
@@ -187,10 +196,12 @@ impl MessageQueue {
     }
 }
 
-/// If `oldest_first` begins with the `p1a` messages of a running scout, returns the one to deliver.
+/// If `oldest_first` begins with the `p1a` messages of a running scout, returns the one to deliver
+/// next, in the order of [`in_order_to_ask`].
 ///
-/// A later `p1a` is never moved ahead of other messages. In a duel, each ballot would overtake
-/// the one before it, and the third acceptor would starve.
+/// Only the `p1a` messages at the front of the list are considered. If a later `p1a` could move
+/// ahead of other messages, each ballot in a duel would overtake the previous one, and the third
+/// acceptor would starve.
 fn next_p1a_of_oldest_broadcast<'a>(
     oldest_first: &[&'a Envelope],
     world: &World,

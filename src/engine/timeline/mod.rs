@@ -1,9 +1,8 @@
-//! The tree of runs: undo and redo, branches, saving.
+//! Records runs in a tree, with undo and redo, branches and saving.
 //!
-//! A *run* is a sequence of steps, such as deliveries, timeouts and faults. Every run from one
-//! initial state is a path in a [`RunTree`]. Applying a new action to an earlier state starts a
-//! branch and keeps the old one. The tree stores every [`Step`](crate::engine::sim::Step), so
-//! moving around in it never replays anything. Consecutive states share most of their memory.
+//! Start with [`RunTree`], which defines the terms run, branch and undo group. The tree stores
+//! every [`Step`](crate::engine::sim::Step), so moving around in it never recomputes a state.
+//! Consecutive states share most of their memory.
 //!
 //! The tree only records and navigates. [`suggested_action()`] and [`next_timed_action`] choose its
 //! next step, and [`scenario_from_run`] and [`run_from_scenario`] save and load it.

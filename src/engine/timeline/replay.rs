@@ -32,11 +32,13 @@ use crate::engine::sim::{Action, Envelope, Setup, SetupError, Step, World};
 /// A run that has been replayed in another setup.
 #[derive(Clone)]
 pub struct Replay {
-    /// The new run, at the step that corresponds to the current one of the original. Its steps
-    /// ahead are the replies that `missing_quorum` lacks, and then those ahead in the original.
+    /// The new run, positioned at the step that corresponds to the original's current step. Its
+    /// steps ahead first deliver the replies that `missing_quorum` still needs, and then repeat the
+    /// original's steps ahead.
     pub run: RunTree,
-    /// For each step of the original, the number of steps that precede it in the replay. This
-    /// includes skipped steps and those ahead. The list ends where the replay stopped.
+    /// For each step of the original, the number of steps that precede it in the replay. The list
+    /// also covers the original's steps ahead, and the steps that the replay skipped. It ends where
+    /// the replay stopped.
     pub length_before_each_step: Vec<u32>,
     /// The processes that no longer exist, and whose steps were therefore left out.
     pub removed_processes: BTreeSet<ProcessId>,
@@ -90,9 +92,9 @@ impl Replay {
         if replay.reaches_step(original.length_including_steps_ahead()) {
             return Ok(replay);
         }
-        // Try again, this time dropping no messages of the added processes. With four acceptors, a
-        // quorum is three, so a leader that loses its message to A2 can't also afford to lose the
-        // message to its imitator A3.
+        // Try again without dropping any messages of the added processes. For example, a quorum of
+        // four acceptors is three. A leader that loses its message to A2 then can't afford to also
+        // lose its message to A3, which imitates A2.
         let with_fewer_drops = Self::attempt(original, setup, false)?;
         Ok(max_by_key(with_fewer_drops, replay, |attempt| attempt.length_before_each_step.len()))
     }
@@ -196,8 +198,9 @@ impl Replayer<'_> {
         ControlFlow::Continue(())
     }
 
-    /// Puts the steps after the first `length_before` in an undo group, if the original's step that
-    /// they replay is in one.
+    /// If the original step that was just replayed is in an undo group, adds its steps in the
+    /// replay to the corresponding group. `length_before` is the length that the replay had before
+    /// those steps.
     fn copy_undo_group(&mut self, length_before: u32) {
         let node = self.original.nodes.current_branch()[self.replay.length_before_each_step.len()];
         match self.original.nodes[node].undo_position {
@@ -208,7 +211,8 @@ impl Replayer<'_> {
         self.replay.run.group_steps_since(self.length_before_undo_group);
     }
 
-    /// Replays the `future` steps of the original, and goes back to before them.
+    /// Replays the `future` steps of the original, and then rewinds so that they are the steps
+    /// ahead.
     fn replay_steps_ahead(&mut self, future: &[&Step]) {
         let (position, missing_quorum) =
             (self.replay.run.current_node_id(), self.replay.missing_quorum);
@@ -369,9 +373,9 @@ impl Replayer<'_> {
         })
     }
 
-    /// Returns a deliverable message that satisfies `is_allowed`. It belongs to `phase_instance`
-    /// or to phase 1 of the same ballot. Rejections are skipped, because they could preempt a
-    /// leader that carries on in the original.
+    /// Returns a deliverable message that satisfies `is_allowed` and belongs either to
+    /// `phase_instance` or to phase 1 of the same ballot. Rejections are skipped, because they
+    /// could preempt a leader that is not preempted in the original.
     fn next_message_toward_quorum(
         &self,
         phase_instance: PhaseInstance,
@@ -447,7 +451,8 @@ impl MessageKey {
 }
 
 impl PhaseInstance {
-    /// Returns `None` if the leader is not waiting for replies in this phase instance.
+    /// Returns the quorum that the leader is waiting for in this phase instance, or `None` if it is
+    /// not waiting for replies.
     fn missing_quorum_in(self, world: &World) -> Option<MissingQuorum> {
         let leader = &world.leader(self.ballot.leader)?.state;
         let quorum = match self.slot {

@@ -1,9 +1,9 @@
 //! Assigns a row on screen to each message in flight, so that its label doesn't jump as other
 //! messages come and go.
 //!
-//! A message is drawn beside one process, its *anchor*. Its label starts with its [digit](Digits),
-//! the number key that delivers it. A digit keeps its row for as long as its anchor stays the same.
-//! An acceptor's reply inherits the digit of the request, so it appears where the request was:
+//! A message's label is drawn beside its [anchor](anchor_in_flight), and starts with its
+//! [digit](super::digits). A digit keeps its row for as long as its anchor stays the same. An
+//! acceptor's reply inherits the digit of the request, so it appears where the request was:
 //!
 //! ```text
 //!  2▾ L1 p1a(0.1)                         2▴ A0→L1 p1b(0.1, [])
@@ -11,8 +11,8 @@
 //! ╭ Acceptor A0 ──────────╮              ╭ Acceptor A0 ──────────╮
 //! ```
 //!
-//! When there are too many labels to read, we call the messages a *crowd*. The screen then draws
-//! most of the messages at the acceptors as dots.
+//! This module also decides when there are too many labels to read. The screen then draws most of
+//! the messages at the acceptors as dots.
 //!
 //! The rows are stored with each state, so a state looks the same after an undo or a jump.
 
@@ -24,11 +24,11 @@ use crate::engine::sim::Envelope;
 
 /// The number of labels that fit above an acceptor on a screen of 30 rows.
 const ROWS_PER_PROCESS: u8 = 4;
-/// A crowd begins when more than this many digits are in use. Six digits cover two broadcasts to
-/// three acceptors.
+/// With more than this many digits in use, there are too many labels to read. Six digits cover two
+/// broadcasts to three acceptors.
 const MAX_UNCROWDED_DIGITS: usize = 6;
 
-/// The row of each digit, and whether the messages are a crowd.
+/// The row of each digit, and whether there are too many labels to read.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct LabelRows {
     /// The anchor and the row of each digit. `None` if the digit is unused, or if its anchor has no
@@ -55,8 +55,9 @@ impl LabelRows {
         let has_too_many_digits = anchors.iter().flatten().count() > MAX_UNCROWDED_DIGITS;
         let digits_share_an_acceptor =
             || !anchors.into_iter().flatten().filter(is_acceptor).all_unique();
-        // A crowd lasts until each acceptor is down to one digit or none. If it ended as soon as
-        // the count fell back to the limit, the screen would flicker between labels and dots.
+        // Once `is_crowded` is set, it stays set until each acceptor is the anchor of at most one
+        // digit. If it were cleared as soon as the count fell back to the limit, the screen would
+        // flicker between labels and dots.
         let crowd_persists = self.is_crowded && digits_share_an_acceptor();
         let is_crowded = has_too_many_digits || crowd_persists;
         let has_crowd_ended = self.is_crowded && !is_crowded;
@@ -65,8 +66,9 @@ impl LabelRows {
         for (place, anchor) in places.iter_mut().zip(anchors) {
             place.take_if(|(old_anchor, _)| {
                 let has_left_anchor = Some(*old_anchor) != anchor;
-                // During a crowd, the screen ignores these rows and draws an acceptor's only
-                // label in row 0. Assign it row 0 when the crowd ends, so that it doesn't jump.
+                // While `is_crowded` is set, the screen ignores these rows and draws an acceptor's
+                // only label in row 0. Assign row 0 to that label when the flag is cleared, so that
+                // the label doesn't jump.
                 let needs_first_row = has_crowd_ended && is_acceptor(old_anchor);
                 has_left_anchor || needs_first_row
             });
@@ -82,9 +84,10 @@ impl LabelRows {
     }
 }
 
-/// Returns the anchor of a message in flight: the process beside which it is drawn.
+/// Returns the *anchor* of a message in flight: the process beside which the message is drawn.
 ///
-/// That is its receiver, except that an acceptor's reply stays where its request was.
+/// The anchor is normally the receiver. An acceptor's reply is anchored at the acceptor instead, so
+/// that the reply appears in the same place as the request that it answers.
 pub const fn anchor_in_flight(envelope: &Envelope) -> ProcessId {
     match envelope.from {
         ProcessId::Acceptor(_) => envelope.from,

@@ -59,11 +59,20 @@ impl RunSize {
     }
 }
 
-/// All runs tried from one initial state, and the current position among them.
+/// All runs that have been tried from one initial state, and the current position among them.
 ///
-/// The *current run* is the path from the initial state to the current state. The *current branch*
-/// is that run plus the steps *ahead*, which [`Self::forward`] would redo. Moving along the branch
-/// and looking up its steps take constant time.
+/// A *run* is a cluster's setup and the steps taken since, such as deliveries, timeouts and faults.
+/// Each run is a path that starts at the root of the tree. The *current run* is the path to the
+/// current state.
+///
+/// Going back and applying a different action starts a new *branch*, and the old steps stay in the
+/// tree. The *current branch* is the current run plus the steps *ahead*, which are the steps that
+/// [`Self::forward`] would redo. Moving along the current branch and looking up its steps take
+/// constant time.
+///
+/// An *undo group* is a series of steps that [`Self::undo`] and [`Self::redo`] treat as one. It
+/// holds one *change* that the user made to the run, such as a crash or the four deliveries of
+/// `phase1 L0 A0 A1`.
 ///
 /// # Examples
 ///
@@ -87,9 +96,10 @@ pub struct RunTree {
     size: RunSize,
     /// The texts that are attached to steps, in the order in which they were first written.
     pub(super) captions: IndexMap<TreeNodeId, String, FxBuildHasher>,
-    /// The first step of the change that was undone last, as long as it is ahead.
+    /// The first step of the most recently undone change. It is cleared when that step is no longer
+    /// ahead.
     pub(super) undone_change: Option<TreeNodeId>,
-    /// The timing for a new step, if it may differ from that of the steps around it.
+    /// Overrides the clock for new steps from one node, for example after [`Self::set_timing`].
     pub(super) unused_timing: Option<UnusedTiming>,
     /// See [`Self::limit_digits_to`].
     view_for_digits: Option<Arc<ViewOptions>>,
@@ -97,7 +107,7 @@ pub struct RunTree {
     pub(super) edit_count: u64,
 }
 
-/// The clock for a new step from `node`, or `None` if that step is untimed.
+/// The clock to use for a new step from `node`. If `clock` is `None`, that step is untimed.
 #[derive(Clone, Debug)]
 pub(super) struct UnusedTiming {
     node: TreeNodeId,
@@ -132,9 +142,9 @@ impl RunTree {
 
     /// Applies `action` to the current state and moves to the result.
     ///
-    /// If that is the step ahead, the steps after it stay ahead. Otherwise the current branch ends
-    /// with this step, and those that were ahead remain in the tree. A step that was taken here
-    /// before is reused.
+    /// If `action` is the next step ahead, the later steps stay ahead. Otherwise the current branch
+    /// now ends with this step, and the steps that were ahead remain in the tree as another branch.
+    /// If the same step was taken from this state before, the tree reuses it.
     ///
     /// # Errors
     ///
@@ -162,7 +172,7 @@ impl RunTree {
         Ok(())
     }
 
-    /// Returns `true` if the tree has reached its size limit, and takes no new steps.
+    /// Returns `true` if the tree has reached its size limit and accepts no new steps.
     pub fn is_full(&self) -> bool {
         self.size.is_at_limit()
     }
@@ -304,8 +314,8 @@ impl RunTree {
         self.nodes.current_mut().message_queue = queue;
     }
 
-    /// From the next step on, gives digits only to the messages that `view` shows, or with `None`
-    /// to all. A hidden message would take a digit that a visible one has just given up.
+    /// From the next step on, gives digits only to the messages that `view` shows. `None` removes
+    /// this limit. Without the limit, a hidden message could take over the digit of a visible one.
     pub(crate) fn limit_digits_to(&mut self, view: Option<&ViewOptions>) {
         self.view_for_digits = view.cloned().map(Arc::new);
     }
@@ -381,7 +391,7 @@ impl RunTree {
         self.nodes.path_deeper_than(step, self.current_node_id())
     }
 
-    /// Returns, for each chosen slot and command, the vote that got it chosen, newest first.
+    /// Returns the vote that completed the quorum for each chosen slot and command, newest first.
     pub fn quorum_completing_votes(&self) -> impl Iterator<Item = PValue> {
         self.nodes.current().jump_targets.iter().rev().filter_map(|target| match target.kind {
             JumpTargetKind::Chosen(pvalue) => Some(pvalue),
@@ -484,9 +494,12 @@ impl RunTree {
     pub fn jump(&mut self, target: TreeNodeId) {
         self.nodes.jump(target);
         let (current, end) = (self.current_node_id(), self.branch_end());
-        // An undone change that is no longer ahead has been redone, or left for another branch.
+        // Forget the undone change once it is no longer ahead. The user has then either redone it
+        // or moved to another branch.
         self.undone_change.take_if(|&mut node| !self.nodes.is_ahead_of_cursor(node));
-        // Steps ahead keep their own timing, so only the end of the branch can wait for a step.
+        // Discard a timing change when the user moves away from its node, because recorded steps
+        // keep their own timing. Keep a change at the end of the branch, where it still applies to
+        // the next new step.
         self.unused_timing.take_if(|timing| timing.node != current && timing.node != end);
     }
 
@@ -507,7 +520,7 @@ impl RunTree {
     }
 }
 
-/// The position of a step in a group of steps that are undone together.
+/// The position of a step in its undo group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum UndoGroupPosition {
     Ungrouped,
@@ -598,9 +611,10 @@ impl Node {
 
 // Timed mode in a run tree. Each node keeps its own clock, so going back restores it.
 impl RunTree {
-    /// Enables timed mode or changes its settings, or disables it if `settings` is `None`. This
-    /// affects new steps from the current state. Recorded steps keep their timing, so if any are
-    /// ahead, moving away without a new step gives up the change.
+    /// Enables timed mode or changes its settings, or disables it if `settings` is `None`.
+    ///
+    /// The change affects new steps from the current state. Recorded steps keep their timing. So if
+    /// there are steps ahead, moving to another state before taking a new step discards the change.
     ///
     /// See [`Clock::new`] and [`Clock::with_settings`] for the effects.
     ///

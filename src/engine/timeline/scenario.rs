@@ -1,8 +1,8 @@
 //! Saves a run tree as a [`Scenario`] file or as lines of actions, and loads it again.
 //!
 //! In the file format, a "run" is one branch of the tree, numbered from 0, and an "intervention" is
-//! a group of steps that are undone together. So the field `run` of a [`RunPosition`] is a branch
-//! number, whereas a variable named `run` is the whole [`RunTree`].
+//! an undo group. So the field `run` of a [`RunPosition`] is a branch number, whereas a variable
+//! named `run` is the whole [`RunTree`].
 
 use std::sync::Arc;
 
@@ -21,8 +21,8 @@ use crate::engine::syntax::{
 ///
 /// # Errors
 ///
-/// Returns a [`FieldError`] if the setup is invalid, an action can't be
-/// applied, or a branch, a caption or the saved position refers to a step that doesn't exist.
+/// Returns a [`FieldError`] if the setup is invalid or an action can't be applied. It is also an
+/// error if a branch, a caption or the saved position refers to a step that doesn't exist.
 pub fn run_from_scenario(scenario: &Scenario) -> Result<RunTree, FieldError> {
     let (run, error) = run_from_scenario_until_error(scenario)?;
     error.map_or(Ok(run), Err)
@@ -98,8 +98,8 @@ fn restore_timing(
     run.set_timing(timing).map_err(|error| path.error(error))
 }
 
-/// Returns the whole tree and the current position as a scenario, whose run 0 is the current
-/// branch.
+/// Returns the whole tree and the current position as a scenario. The current branch becomes the
+/// scenario's run 0.
 pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
     let branches = run.branches_with_current_first();
     let side_branches = branches[1..].iter().map(|branch| Branch {
@@ -143,7 +143,7 @@ fn saved_interventions(run: &RunTree, branches: &[BranchInfo]) -> Vec<RunPositio
     positions
 }
 
-/// Returns every caption, placed in the first of `branches` that passes through its step.
+/// Returns every caption. Each is assigned to the first of `branches` that contains its step.
 fn saved_captions(run: &RunTree, branches: &[BranchInfo]) -> Vec<Caption> {
     let place = |(&node, text): (&TreeNodeId, &String)| {
         let step = run.step_number_of(node);
@@ -240,7 +240,7 @@ impl RunTree {
         self.with_timing(None, |run| run.apply_line(line))
     }
 
-    /// Sets the timing and calls `take_steps`. If that fails, the earlier timing is back.
+    /// Sets the timing and calls `take_steps`. If that call fails, restores the earlier timing.
     fn with_timing(
         &mut self,
         settings: Option<TimingSettings>,

@@ -1,7 +1,7 @@
 //! Picks the next step of a run when the user does not.
 //!
-//! In timed mode, a virtual clock picks it. Otherwise the *default schedule* does: the fixed rules
-//! of [`suggested_action()`].
+//! In timed mode, a virtual clock picks the step. Otherwise it comes from the *default schedule*,
+//! which is the fixed set of rules in [`suggested_action()`].
 
 use std::time::Duration;
 
@@ -32,21 +32,22 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// 3. Other links to leaders, replicas and clients, and from a leader that has been replaced but
 ///    is still active.
 /// 4. Other links to acceptors.
-/// 5. What an election has left over: links that still carry a `p1a` and, while the winner is in
-///    phase 2, those between the acceptors and the other leaders.
+/// 5. Links with messages that are left over from an election. These are the links that still carry
+///    a `p1a` and, while the winner is in phase 2, the links between the acceptors and the other
+///    leaders.
 /// 6. Links to or from a node that the user has slowed down, again in the order above.
 /// 7. Links whose sender has crashed.
 ///
-/// A duel has no classes 2 and 5, and any link that carries a `p1a` or a `p1b` is in class 1. So
-/// all acceptors adopt the new ballot, and then all reject the old one. Only older messages on the
-/// same links come in between.
+/// In a duel between leaders, classes 2 and 5 are not used, and any link that carries a `p1a` or a
+/// `p1b` is in class 1. As a result, all acceptors first adopt the new ballot, and then all of them
+/// reject the old one. Only older messages on the same links are delivered in between.
 ///
 /// Every message is delivered, even one that changes nothing. Only when none is deliverable does
 /// the schedule elect a leader, retransmit what was lost, or submit the next command. A failed
 /// leader is replaced only after a ping and a timeout.
 ///
-/// The messages of crashed senders (class 7) don't delay an election, though, so that the new
-/// leader finds the votes as they were at the crash.
+/// As an exception, an election doesn't wait for the messages of crashed senders (class 7). The new
+/// leader therefore finds the votes as they were at the time of the crash.
 ///
 /// The schedule never restarts a node or heals the network. A cluster is
 /// [stuck](ProgressVerdict::Stuck) if it can decide no new command. The schedule then only delivers
@@ -81,9 +82,11 @@ pub fn run_until_idle(run: &RunTree) -> Option<RunTree> {
     None
 }
 
-/// Returns `true` if `action` can't help. Nothing helps a stuck cluster that can't finish any slot.
-/// A resend doesn't help if the log has stopped at a slot whose commander has given up, or in which
-/// a bug makes acceptors refuse to vote.
+/// Returns `true` if `action` can't help the cluster make progress. There are two cases:
+///
+/// - The cluster is stuck and can't finish any open slot, so no action helps.
+/// - `action` is a resend, and the log has stopped at a slot that a resend can't decide. Either the
+///   slot's commander has exited, or a bug makes acceptors refuse to vote in that slot.
 fn is_futile(run: &RunTree, action: &Action) -> bool {
     let progress = ProgressVerdict::of(run.state(), None);
     let has_stalled_slot =

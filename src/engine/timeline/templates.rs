@@ -18,7 +18,8 @@ use crate::engine::sim::{ActionClass, Machine, Partition, Step, World};
 #[derive(Clone)]
 pub(super) struct Templates {
     new_cluster: Cluster,
-    /// The possible templates of each added process, best first. The first that is up is used.
+    /// The possible templates of each added process, best first. The template in a given state is
+    /// the first of them that is up.
     candidates: BTreeMap<ProcessId, Vec<ProcessId>>,
 }
 
@@ -70,9 +71,11 @@ impl Templates {
         candidates.find_or_first(|&candidate| world.is_up(candidate)).unwrap_or(process)
     }
 
-    /// Returns the machine whose cut links `machine` gets when `partition` happens in `world`. That
-    /// is its template, unless the template is a leader and the partition cuts only its links. An
-    /// added leader then has none, so that it can take over.
+    /// Returns the machine whose cut links `machine` copies when `partition` happens in `world`.
+    ///
+    /// That is normally the template of `machine`. If the template is a leader and the partition
+    /// cuts only that leader's links, the result is `machine` itself. An added leader then stays
+    /// connected, so that it can take over.
     pub(super) fn template_in_partition(
         &self,
         machine: Machine,
