@@ -9,8 +9,9 @@
 //! Keys: 1-3 try again, left back, …         the keys
 //! ```
 //!
-//! The *description* is all of that. An *announcement* is the part of it that is new. Both are made
-//! of *passages*: one or more lines that are announced together if any of them has changed.
+//! The *description* is all of these lines. An *announcement* is the part of the description that
+//! is new. Both consist of *passages*. A passage is one or more lines that are announced together
+//! if any of them has changed.
 
 use itertools::{Itertools, chain};
 
@@ -23,9 +24,11 @@ use crate::tui::scene::{Scene, StatusLine, StatusLineTopic};
 use crate::tui::widgets::header::rule_change_label;
 use crate::tui::widgets::help::spell_out_key;
 
-/// The most steps that one announcement narrates. Violations are always announced.
+/// The maximum number of steps that one announcement narrates. Violations in the other steps are
+/// still announced.
 const MAX_NARRATED_STEPS: u32 = 30;
-/// About as many keys as the key bar has room for. The description has the others.
+/// The maximum number of new keys in one announcement, which is about as many as fit in the key
+/// bar. The full description lists every available key.
 const MAX_NEW_KEYS: usize = 6;
 
 /// Says what has changed on the screen since its previous announcement.
@@ -35,13 +38,14 @@ pub struct Announcer {
 }
 
 impl Announcer {
-    /// Returns the lines that are new, in reading order. On another page or in another run, that is
-    /// everything but an unchanged notice and the keys that still do the same.
+    /// Returns the lines that are new, in reading order. After a move to another page or run, all
+    /// lines count as new, except for an unchanged notice and the keys whose meaning is unchanged.
     pub fn announce(&mut self, app: &App) -> Vec<String> {
         let old = std::mem::replace(&mut self.latest, Description::of(app));
         let new = &self.latest;
         let mut known = if new.place == old.place { old.passages().collect() } else { Vec::new() };
-        // Two steps in a row can have the same narration, as when a duplicate is delivered.
+        // After a step, announce the narration even if its text is unchanged. Two steps in a row
+        // can have the same narration, as when a duplicate is delivered.
         if new.step != old.step {
             known.retain(|passage| !old.narration.contains(passage));
         }
@@ -66,14 +70,14 @@ impl Announcer {
         ))
     }
 
-    /// Like [`Self::announce`], after the user's input. A key that is refused twice gets its reason
-    /// twice.
+    /// Like [`Self::announce`], but for use after the user's input. It repeats an unchanged notice,
+    /// so a user whose key is refused twice hears the reason both times.
     pub fn answer_input(&mut self, app: &App) -> Vec<String> {
         self.latest.notice = None;
         self.announce(app)
     }
 
-    /// Leaves the steps so far out of the next announcement, such as those that autoplay has taken.
+    /// Excludes the steps taken so far, for example by autoplay, from the next announcement.
     pub fn skip_steps(&mut self, app: &App) {
         self.latest.step = step_number(app);
     }
@@ -167,8 +171,8 @@ fn to_lines<'a>(passages: impl Iterator<Item = &'a String>) -> Vec<String> {
     lines.map(|line| line.replace(Notation::is_mark, "")).collect()
 }
 
-/// Returns the title, and then the page of a lesson, or else the step, the virtual time and any
-/// violation.
+/// Returns the title and the position in a lesson. If no lesson is guiding the run, it adds the
+/// step number, the virtual time and any violation.
 fn describe_header(app: &App, scene: Option<&Scene<'_>>) -> String {
     let heading = app.heading();
     let mut parts = vec![heading.title, heading.earlier_work.to_owned(), heading.position];
@@ -192,7 +196,8 @@ fn describe_status(line: StatusLine, scene: Option<&Scene<'_>>) -> String {
     }
 }
 
-/// Returns a line for each violation of the last step. The status line has only the first.
+/// Returns a line for each violation in the last step. The status line shows only the first
+/// violation.
 fn describe_last_step_violations(scene: &Scene<'_>) -> String {
     let last_step = scene.run_view.run.get_or_replay().last_step().into_iter();
     let violations = last_step.flat_map(|step| scene.run_view.describe_violations_of(step));
@@ -235,7 +240,8 @@ fn narrate_steps_after(last_narrated_step: u32, app: &App) -> Vec<String> {
         return Vec::new();
     };
     let frame = app.session().and_then(Session::frame);
-    // The steps that set up a question or a task could give its answer away.
+    // In a lesson, skip the steps before the current page. Also skip the steps that set up a
+    // question or a task, because they could give away its answer.
     let last_hidden_step = match frame {
         Some(frame) if frame.is_exercise() => frame.run.step_number(),
         Some(frame) => frame.first_step_of_page.saturating_sub(1),
@@ -281,7 +287,7 @@ fn describe_key(hint: &KeyHint) -> String {
         "←→" => "left or right",
         "↑↓" => "up or down",
         digits if digits.starts_with("1-") => digits,
-        // Of several keys that do the same, one is enough.
+        // If several keys do the same thing, name only one of them.
         _ => &spell_out_key(&hint.key.to_string()),
     };
     format!("{name} {}", hint.label)

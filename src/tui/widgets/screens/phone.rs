@@ -42,10 +42,10 @@ const MAX_ROWS: u16 = 200;
 /// The width of a section whose lines the browser wraps.
 const WIDTH_BEFORE_WRAPPING: u16 = 600;
 const PANEL_ROWS: u16 = 24;
-/// The height of a panel that lists steps. The current one is near the end of that list, so all of
-/// it has to fit below the cluster.
+/// The height of a panel that lists steps. The current step is near the end of the list, so the
+/// whole list has to fit on the screen below the cluster.
 const STEP_LIST_PANEL_ROWS: u16 = 9;
-/// A choice of this many characters fits a button of half a phone's width, in two lines.
+/// The maximum width of a choice that fits on two lines of a button half as wide as a phone.
 const MAX_SHORT_CHOICE_WIDTH: u16 = 26;
 
 /// A section of a phone's screen.
@@ -59,7 +59,7 @@ pub struct PhoneSection {
     /// The indices of the rows that hold a block of code. Their columns must stay aligned, even if
     /// the other rows are wrapped.
     pub code_rows: Vec<usize>,
-    /// Whether its clickable rows are short enough to stand in two columns.
+    /// Whether its clickable rows are short enough to be laid out in two columns.
     pub has_short_buttons: bool,
     /// The clamped scroll position, if this section is the tabbed panel. Pass it to
     /// [`App::set_panel_fit_and_scroll`].
@@ -69,8 +69,9 @@ pub struct PhoneSection {
     pub narrates_task_step: bool,
 }
 
-/// Returns the cluster drawn for `size`, or `None` if help, a list, a blanked screen or the home
-/// screen takes its place. For a page of text, the buffer has no rows.
+/// Returns the cluster, drawn for the given number of columns and rows. For a page that has only
+/// text, the buffer has no rows. Returns `None` if the help, a list, the fault menu or the home
+/// screen replaces the cluster, or if the screen is blanked.
 pub fn render_cluster_if_visible(
     app: &App,
     (columns, rows): (u16, u16),
@@ -91,8 +92,8 @@ pub fn render_cluster_if_visible(
             main_content::draw(&scene, area, buf, clicks);
         });
     let text = buffer_to_string(&rows);
-    // The choices of a question need the blank rows above the boxes. Other screens keep them, so
-    // that a message that arrives there moves nothing.
+    // On a page with a question, remove the blank rows above the boxes to make room for the
+    // choices. Other screens keep those rows, so that nothing moves when a message appears in them.
     let frame = app.session().and_then(Session::frame);
     let top = match frame.and_then(|frame| frame.page_spec().question()) {
         Some(_) => text.lines().take_while(|line| line.is_empty()).count(),
@@ -122,7 +123,8 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
         narration_section(app, scene.as_ref().filter(|_| app.overlay().is_none())),
     ];
     if let Some(body) = body_section(app, scene.as_ref(), width) {
-        // What the user is working with must be visible without scrolling.
+        // Put an open task or panel before the narration, so that the user sees it without
+        // scrolling.
         let index = if is_body_above_narration(app) { 1 } else { 2 };
         sections.insert(index, body);
     }
@@ -144,15 +146,17 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
     sections
 }
 
-/// Returns what the user can pick: the nodes that a prompt offers (to crash, say), or else the
-/// messages.
+/// Returns a list of what the user can tap. If a prompt asks for a node, for example to crash it,
+/// the list has the nodes. Otherwise it has the messages. Returns `None` if there is no list to
+/// show.
 pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
     match app.overlay() {
         Some(Overlay::TargetPrompt(prompt)) if !prompt.nodes().is_empty() => {
             Some(node_list_section(prompt.nodes()))
         }
         Some(Overlay::TargetPrompt(_)) => {
-            // A message that can't be delivered has no number, but it can still be dropped.
+            // Also list the messages without a digit. A message that can't be delivered has no
+            // digit, but it can still be dropped.
             let scene = app.scene()?;
             let mut rows = numbered_messages(&scene);
             rows.extend(unnumbered_messages(&scene).map(Some));
@@ -160,7 +164,8 @@ pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
         }
         None if app.unreachable_votes().is_some() => None,
         None if is_in_task(app) => {
-            // The solution may need a message without a digit, such as a tenth one.
+            // Also list the deliverable messages without a digit. There are only nine digits, and
+            // the task's solution may need a tenth message.
             let scene = app.scene()?;
             let is_deliverable =
                 |message: &&MessageView<'_>| message.state == MessageState::Deliverable;
@@ -168,7 +173,8 @@ pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
             rows.extend(unnumbered_messages(&scene).filter(is_deliverable).map(Some));
             Some(message_list_section(&scene, &rows))
         }
-        // An open panel needs the room, and the toolbar can still take a step.
+        // Omit the list while a panel is open, because the panel needs the room. The user can still
+        // take a step from the toolbar.
         None if app.session()?.is_interactive() && !has_user_opened_panel(app) => {
             let scene = app.scene()?;
             Some(message_list_section(&scene, &numbered_messages(&scene)))
@@ -189,8 +195,8 @@ fn node_list_section(nodes: &[Machine]) -> PhoneSection {
     })
 }
 
-/// Returns the numbered messages, one per row. An unused number keeps an empty row, so that the
-/// rows don't shift after a delivery and a double tap can't deliver a second message.
+/// Returns the messages that have a digit, one per row. An unused digit keeps an empty row, so that
+/// the rows don't shift after a delivery and a double tap can't deliver a second message.
 fn numbered_messages<'a>(scene: &'a Scene<'a>) -> Vec<Option<&'a MessageView<'a>>> {
     let by_digit: BTreeMap<_, _> = scene
         .picture
@@ -255,19 +261,19 @@ fn has_user_opened_panel(app: &App) -> bool {
     app.panel_state().size() != PanelSize::Automatic
 }
 
-/// Returns the title, a status, and a warning if the work is not being saved. The status is the
-/// position in a lesson, or else the verdicts on safety and progress.
+/// Returns the title, a status, and a warning if the work is not being saved. In a lesson, the
+/// status is the position in the lesson. Elsewhere it is the verdicts on safety and progress.
 fn title_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> PhoneSection {
     let heading = app.heading();
     let frame = app.session().and_then(Session::frame);
-    // Omit the lesson's name in two cases: a question or a task needs the room, and the student's
-    // result already begins with that name.
+    // Omit the lesson's name on a question or a task, which needs the room. Also omit it above the
+    // student's result, which already begins with that name.
     let omits_lesson =
         frame.is_some_and(|frame| frame.page_spec().is_exercise() || frame.shows_student_result());
     let lesson = if omits_lesson { String::new() } else { heading.lesson };
     let deliveries_left =
         app.text_panel().and_then(|text| text.deliveries_left).unwrap_or_default();
-    // After a long title, the browser would otherwise wrap the line inside "8 of 13".
+    // Use no-break spaces, so that the browser can't wrap the line in the middle of "8 of 13".
     let [position, deliveries_left] =
         [heading.position, deliveries_left].map(|count| count.replace(' ', "\u{a0}"));
     let parts = [&lesson, heading.earlier_work, &position, &deliveries_left];
@@ -276,7 +282,8 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> PhoneSecti
         None => Line::from(parts.iter().filter(|part| !part.is_empty()).join(" · ")),
     };
     let title = Span::styled(heading.title, BOLD);
-    // After "Experiment on slides/31", the line would wrap in the middle of a verdict.
+    // Put the verdicts on the title's line only if they fit. After a long title such as "Experiment
+    // on slides/31", the line would wrap in the middle of a verdict.
     let has_room_for_verdicts = frame.is_none() && title.width() + status.width() < width.into();
     let mut lines = if is_cluster_replaced_by_menu(app) {
         Vec::new()
@@ -295,7 +302,8 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     let chosen_headline = scene.and_then(|scene| scene.chosen_headline.as_ref());
     let mut lines = Vec::from_iter(chosen_headline.map(|text| highlight_notation(text, PLAIN)));
     let mut status_lines = app.status_lines(scene);
-    // At the end, the reason why a tap was refused could be out of sight.
+    // Put the notice first. It may explain why a tap was refused, and at the end of the section it
+    // could be off the screen.
     status_lines.sort_by_key(|line| line.topic != StatusLineTopic::Notice);
     for line in status_lines {
         let text = match line.topic {
@@ -308,7 +316,8 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     }
     let open_lesson = app.session().and_then(Session::guide);
     PhoneSection {
-        // An open panel is above the narration, and must not be scrolled away.
+        // Don't scroll to the narration while a panel is open. The panel is above the narration and
+        // would be scrolled out of view.
         narrates_task_step: !has_user_opened_panel(app)
             && open_lesson.is_some_and(|open_lesson| {
                 open_lesson.has_steps_in_task() && open_lesson.mistake().is_none()
@@ -317,9 +326,11 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     }
 }
 
-/// Returns the open menu, or else the panel or the lesson's text.
+/// Returns the open menu, the home menu, the open panel or the lesson's text, whichever applies
+/// first.
 fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<PhoneSection> {
-    // A prompt needs no room here, and the task's instruction may say what to enter.
+    // Keep showing a task's instruction while a prompt is open, because it may say what to enter.
+    // The prompt needs no room in this section.
     let is_prompt =
         matches!(app.overlay(), Some(Overlay::TargetPrompt(_) | Overlay::CommandLine(_)));
     let menu = app.overlay().filter(|_| !(is_prompt && is_in_task(app)));
@@ -347,8 +358,9 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Phon
     })
 }
 
-/// Returns the text of a lesson. Its grade and its explanation come first, because a long text
-/// would push them out of sight. The wrong choices would do the same to an answer that is shown.
+/// Returns the text of a lesson. The grade and the explanation come first, because a long text
+/// would push them off the screen. For the same reason, once the right answer is shown, the only
+/// choices listed are that answer and the selected one.
 fn lesson_text_section(text: &TextPanel, width: u16) -> PhoneSection {
     let text = text_panel::without_choices_that_are_ruled_out(text);
     let has_short_buttons =

@@ -1,4 +1,5 @@
-//! The picture of a [`Scene`] in words, as passages of the screen's [description](super::description).
+//! The [picture](crate::tui::scene::picture) of a [`Scene`] in words, as passages of the screen's
+//! [description](super::description).
 //!
 //! ```text
 //! Leader L0: active: true; ballot_num: 0.0; proposals: ⟨1, A⟩         a box
@@ -21,7 +22,8 @@ use crate::tui::scene::{MainContent, Scene};
 use crate::tui::widgets::text::role_name;
 
 const MAX_LISTED_MESSAGES: usize = 20;
-/// In free play, lists grow without end. The State panel has their older entries.
+/// The maximum number of entries that are read from a list in free play, where lists grow without
+/// limit. The panel's State tab has more of the older entries.
 const MAX_ENTRIES_IN_FREE_PLAY: usize = 3;
 
 pub(super) fn describe_picture(scene: &Scene<'_>) -> Vec<String> {
@@ -38,7 +40,8 @@ pub(super) fn describe_picture(scene: &Scene<'_>) -> Vec<String> {
     }
     passages.extend(scene.votes.iter().flat_map(describe_votes));
     let messages = describe_messages(notation, &scene.picture);
-    // Whoever has to pick a message needs to hear all of them, and not just the new ones.
+    // A user who has to pick a message needs to hear all of them, not just the new ones. So join
+    // them into one passage, which is announced as a whole.
     let is_picking_message = scene.picture.has_selection && !is_picking_node(&scene.picture);
     if scene.picture.mode.is_task() || is_picking_message {
         passages.push(messages.join("\n"));
@@ -54,7 +57,8 @@ fn is_picking_node(picture: &ClusterPicture<'_>) -> bool {
 
 fn describe_boxes(notation: Notation, picture: &ClusterPicture<'_>) -> Vec<String> {
     let cut_links = picture.cut_links.as_ref().map(|links| {
-        // A screen reader doesn't speak the bar in `L0 A0 | L1 A1`, nor the arrow in `L0 > A0`.
+        // Replace symbols with words, because a screen reader doesn't speak the bar in
+        // `L0 A0 | L1 A1` or the arrow in `L0 > A0`.
         format!(
             "Network: {}",
             links.replace(" | ", " cut off from ").replace(" > ", " can't reach ")
@@ -66,7 +70,8 @@ fn describe_boxes(notation: Notation, picture: &ClusterPicture<'_>) -> Vec<Strin
     chain!(cut_links, clients, nodes, countdowns).collect()
 }
 
-/// A countdown changes at every step. As part of its box, it would have all of that repeated.
+/// Returns a leader's election countdown as a separate passage. The countdown changes at every
+/// step, so as part of the box's passage it would cause the whole box to be announced again.
 fn describe_countdown(node: &ProcessBox) -> Option<String> {
     let (detector, time_left) = node.election_countdown?;
     let (leader, pings) = (node.name.process, detector.unanswered_pings);
@@ -102,7 +107,8 @@ fn describe_node(node: &ProcessBox, picture: &ClusterPicture<'_>) -> String {
     format!("{} {process}: {}", role_name(process), details.join("; "))
 }
 
-/// Returns `None` if `node` has no badge, or one that a field repeats.
+/// Returns the badge of `node` in words. Returns `None` if it has no badge, or if one of its fields
+/// already says the same thing.
 fn badge_in_words(node: &ProcessBox) -> Option<&'static str> {
     let shows_active = node.fields.iter().any(|field| field.field == ProcessField::Active);
     Some(match node.badge? {
@@ -135,7 +141,8 @@ fn describe_field(field: &VisibleField, max_entries: usize) -> String {
     }
 }
 
-/// Returns a passage for each row of `grid`, and one for its caption "not chosen".
+/// Returns a passage for each row of `grid`, followed by passages for its "not chosen" caption and
+/// its marks for the safety proof, if it has them.
 pub(super) fn describe_votes(grid: &VoteGrid) -> Vec<String> {
     let rows = grid.rows.iter().map(|row| describe_vote_row(row, grid));
     let caption =
@@ -184,8 +191,9 @@ fn describe_vote_row(row: &PValueVoteRow, grid: &VoteGrid) -> String {
     text
 }
 
-/// Returns one line per message that is in flight or has just been lost, by digit and then by age.
-/// If there are too many, the most prominent are kept.
+/// Returns one line per message that is in flight or has just been lost, sorted by digit and then
+/// by age. If there are too many messages, keeps those with a digit and then the most prominent
+/// ones.
 fn describe_messages(notation: Notation, picture: &ClusterPicture<'_>) -> Vec<String> {
     let mut listed: Vec<_> = picture.messages.iter().enumerate().collect();
     listed.retain(|(_, message)| !message.is_just_delivered());
@@ -208,7 +216,8 @@ fn describe_message(
     let name = match message.digit.filter(|_| picture.shows_digits) {
         Some(digit) => &format!("Message {digit}"),
         None if message.is_just_lost() => "Lost",
-        // Where the user picks the steps, the "Next:" line names this message.
+        // Mention the highlight only if the user doesn't pick the steps. Otherwise the "Next:" line
+        // already names this message.
         None if message.is_next && !picture.mode.is_interactive() => "In flight and highlighted",
         None => "In flight",
     };
@@ -223,7 +232,8 @@ fn describe_message(
     text
 }
 
-/// Returns the words that follow a rejection. A listener gets no `✗`, so "late" is not enough.
+/// Returns the words that follow a message that is a rejection. The screen marks a late rejection
+/// with `✗` and "late", but a listener can't see the `✗` and needs the word "rejection".
 pub(super) fn describe_rejection(rejection: Rejection) -> String {
     match rejection {
         Rejection::Awaited(_) | Rejection::LowerBallot(_) => format!(" {rejection}"),

@@ -1,7 +1,8 @@
 //! The menus, the panels and a lesson's text, as passages of the screen's
 //! [description](super::description).
 //!
-//! A selection has a passage of its own, so that moving it announces nothing but the new row.
+//! The selected row of a menu is a separate passage, so that moving the selection announces only
+//! the newly selected row.
 
 use itertools::{Itertools, chain};
 use ratatui::layout::Size;
@@ -25,7 +26,7 @@ use crate::tui::widgets::{help, menu};
 
 /// The size for which a panel is laid out. Its height limits how many steps are listed.
 const PANEL_SIZE: Size = Size::new(100, 24);
-/// Fits five slots.
+/// The width for which the log grid is laid out. It fits five slots.
 const LOG_GRID_WIDTH: u16 = 27;
 
 pub(super) fn home_passages(app: &App) -> Vec<String> {
@@ -55,7 +56,8 @@ pub(super) fn overlay_passages(overlay: &Overlay) -> Vec<String> {
                 Some(_) => format!("Filter: {typed}"),
                 None => String::new(),
             };
-            // The rows are one passage, because a filter that only removes some is news too.
+            // Join the rows into one passage, so that the list is announced again even if the
+            // filter has only removed rows.
             vec![
                 title,
                 filter,
@@ -95,8 +97,8 @@ pub(super) fn panel_passages(app: &App, scene: &Scene<'_>) -> Vec<String> {
     passages
 }
 
-/// Describes `code` line by line. A screen reader skips indentation, so each line of a
-/// handler that has yet to run says how deep it is.
+/// Describes `code` line by line. A screen reader skips indentation, so each line of a handler that
+/// has not run yet starts with its nesting level.
 fn describe_code(code: &OwnerCode) -> String {
     let mut rows = vec![format!("Code of {}.", code.owner)];
     rows.extend(code.variables_before.iter().map(|values| format!("Before the step: {values}.")));
@@ -152,13 +154,14 @@ fn describe_invariants(violated: &[Invariant]) -> String {
     violated.iter().map(describe).join("\n")
 }
 
-/// Joins `lines`, without the rules that follow headings.
+/// Joins `lines` into one passage, without the horizontal rules (`───`) that follow headings.
 fn to_passage(lines: &[Line<'_>]) -> String {
     lines.iter().map(|line| line.to_string().trim_end_matches(['─', ' ']).to_owned()).join("\n")
 }
 
-/// Names the processes of the diagram, and then its deliveries from `first_step` on. A broadcast
-/// takes one sentence, and so do equal replies, because they travel at the same time.
+/// Names the processes of the diagram, and then describes its deliveries from `first_step` on.
+/// Consecutive deliveries of equal messages share one sentence, because those messages travel at
+/// the same time. Examples are a broadcast and the identical replies to it.
 fn sequence_diagram_as_sentences(run_view: &RunView<'_>, first_step: u32) -> Vec<String> {
     let RunView { run, view, .. } = *run_view;
     let processes =

@@ -12,7 +12,7 @@
 //! ```
 //!
 //! The *main area* holds the main content (usually the cluster), the narration and a lesson's text.
-//! The *side column* holds the log and vote grids, and the tabbed *panel*.
+//! The *side column* holds the log and vote grids, and the tabbed [panel].
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Constraint::{Fill, Length, Max};
@@ -91,8 +91,9 @@ pub(crate) fn draw(
     key_bar::draw(app, keys, buf, &mut state.clicks);
 }
 
-/// Draws `votes` in a popup, because the usual vote grid has room for few ballots, and many screens
-/// lack it. The popup is near the top, since the verdict may refer to the acceptors' boxes.
+/// Draws `votes` in a popup, because the usual vote grid has room for only a few ballots, and many
+/// screens have no vote grid. The popup is near the top so that it doesn't cover the acceptors'
+/// boxes, which the model checker's verdict may refer to.
 fn draw_unreachable_votes(
     votes: &VoteGrid,
     backdrop: Rect,
@@ -151,15 +152,16 @@ struct RunScreen<'a> {
     scene: &'a Scene<'a>,
     panel: PanelPlace,
     panel_state: PanelState,
-    /// Whether a page's sequence diagram has a shorter screen than it was designed for. It then gets
-    /// the blank rows of the narration and the text, or it would lose the brackets of its phases.
+    /// Whether a page's sequence diagram is on a shorter screen than it was designed for. The
+    /// diagram then also gets the unused rows of the narration and the text. Without those rows, it
+    /// would have no room for the brackets that mark the phases.
     is_diagram_cramped: bool,
 }
 
 impl RunScreen<'_> {
-    /// Draws the main content, the narration and the lesson's text. Narration that is longer than
-    /// `narration_rows` first takes the rows that the text doesn't need, and then the cluster's.
-    /// Returns the area of the narration.
+    /// Draws the main content, the narration and the lesson's text, and returns the area of the
+    /// narration. If the narration is longer than `narration_rows`, it first takes the rows that
+    /// the text doesn't need, and then takes rows from the cluster.
     fn draw_main_area(
         &self,
         narration_rows: u16,
@@ -228,8 +230,8 @@ impl RunScreen<'_> {
         narration_area
     }
 
-    /// Returns the height of the text below the cluster. The text gives up rows that it doesn't
-    /// need, to a panel at the bottom, a cramped diagram or the narration.
+    /// Returns the height of the text below the cluster. Rows that the text doesn't need may go to
+    /// a panel at the bottom, to a cramped diagram or to the narration.
     fn text_rows(
         &self,
         text_height: &TextPanelHeight,
@@ -259,9 +261,10 @@ impl RunScreen<'_> {
         }
     }
 
-    /// Returns the key hint at the end of the narration. If any message of a crowd has been
-    /// collapsed to a dot, `●`, it offers to expand the dots. Otherwise it offers to open the
-    /// hidden panel. A lesson doesn't need that hint, because its key bar has it.
+    /// Returns the key hint at the end of the narration. If some messages are
+    /// [folded](crate::tui::scene::picture) into dots, `●`, the hint offers to unfold them.
+    /// Otherwise it offers to open the panel, if the panel is hidden. A lesson doesn't need the
+    /// second hint, because its key bar already has that key.
     fn corner_hint(&self) -> String {
         let has_dots = self.scene.picture.has_crowd_drawn_as_dots()
             && !matches!(self.panel, PanelPlace::Maximized);
@@ -291,8 +294,8 @@ impl RunScreen<'_> {
         key_bar::draw_hint_row(self.app, hints, row, buf, &mut state.clicks);
     }
 
-    /// Draws the text, and below it the boxes and the vote grid as far as they fit. Returns
-    /// `true` if all of the text fits.
+    /// Draws the text, and below it the vote grid and the boxes if they fit. Returns `true` if all
+    /// of the text fits.
     fn draw_text_above_cluster(
         &self,
         text: &TextPanel,
@@ -322,8 +325,8 @@ impl RunScreen<'_> {
     }
 
     fn draw_main_content(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
-        // These are the pseudocode and the logs that a lesson's page draws around the cluster, not
-        // the tabbed panel.
+        // This flag refers to the pseudocode and the logs that a lesson's page draws around the
+        // cluster, not to the tabbed panel.
         state.is_code_or_log_cut_off =
             !main_content::draw(self.scene, area, buf, &mut state.clicks);
     }
@@ -383,7 +386,7 @@ impl RunScreen<'_> {
     }
 }
 
-/// The part of a lesson frame (what is shown between two key presses) that doesn't fit on a screen.
+/// The part of a lesson's [frame](crate::lesson::LessonFrame) that doesn't fit on a screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Overflow {
     /// The page's title is cut off.
@@ -433,7 +436,7 @@ fn boxes_in_widest_row(scene: &Scene<'_>) -> u16 {
 /// Returns the width of the side column, including its separator, or `None` if the boxes need the
 /// space.
 fn side_column_width(scene: &Scene<'_>, screen_width: u16) -> Option<u16> {
-    // The narration needs the width of three boxes.
+    // Reserve the width of at least three boxes, because the narration needs that much.
     let boxes = boxes_in_widest_row(scene).max(3);
     let spare = screen_width.checked_sub(boxes * COMFORTABLE_BOX_WIDTH + MIN_SIDE_COLUMN_WIDTH)?;
     // The boxes first grow to fit long labels. The rest is split evenly between them and the side
