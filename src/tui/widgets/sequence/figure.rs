@@ -39,8 +39,8 @@ use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 const MAX_ROWS: usize = 5_000;
 /// The limit on the width of the text beside a step. Only long command names and values reach it.
 const MAX_CAPTION_WIDTH: u16 = 200;
-/// The rows above the first step: the names, and a row for the tails of the arrows whose messages
-/// were sent before that step.
+/// The number of rows above the first step. One row has the names of the processes. The other has
+/// the tails of the arrows whose messages were sent before the first step.
 const HEADER_ROWS: u32 = 2;
 
 /// The error for a diagram that would be too long to be of use.
@@ -89,7 +89,8 @@ impl<'a> SequenceFigure<'a> {
         if step_numbers.clone().count() + sending_steps.in_flight.len() > MAX_ROWS {
             return Err(DiagramTooLong);
         }
-        // The figure has a row for every step, so it also needs the processes that a page hides.
+        // Include processes even if a lesson's page hides them, because the figure has a row for
+        // every step.
         let mut processes = run_view.world().cluster().processes().collect::<Vec<_>>();
         processes.retain(|process| {
             matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
@@ -113,7 +114,7 @@ impl<'a> SequenceFigure<'a> {
         self.render(display, ArrowRendering::Characters)
     }
 
-    /// Draws the figure without its messages, and returns those as arrows to paint on top.
+    /// Draws the figure without its messages, and returns the messages as arrows to paint on top.
     pub fn render_with_arrows(&self, display: DisplayOptions) -> (Buffer, Vec<Arrow>) {
         let mut arrows: Vec<Arrow> =
             self.steps().filter_map(|(number, step)| self.arrow(number, step)).collect();
@@ -182,9 +183,9 @@ impl<'a> SequenceFigure<'a> {
         let mut line =
             Line::from(step_number_span(self.run_view.run.get_or_replay(), number).style(DIM));
         line.push_span(Span::styled(self.margin.time(number), DIM));
-        // Add "sent in step 2" unless the arrow shows when it was sent. A graphical arrow slants
-        // down from its sending step, if the figure includes that step. An arrow of characters is
-        // horizontal, so it is taken to be sent in the step just above it.
+        // Add "sent in step 2" unless the arrow shows when the message was sent. A graphical arrow
+        // slants down from its sending step, if the figure includes that step. An arrow drawn with
+        // characters is horizontal, so a reader assumes that the previous step sent the message.
         let first_evident_step = match rendering {
             ArrowRendering::Graphics => *self.step_numbers.start(),
             ArrowRendering::Characters => number - 1,
@@ -228,7 +229,7 @@ fn sent_in_step_span(sent_at: u32) -> Span<'static> {
     }
 }
 
-/// The step that sent each message. Step 0 stands for the initial state.
+/// The step that sent each message. Step 0 means the initial state.
 struct SendingSteps<'a> {
     /// For each step that delivers or drops a message, the step that sent the message.
     by_arrival_step: BTreeMap<u32, u32>,

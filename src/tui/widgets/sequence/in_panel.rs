@@ -29,7 +29,8 @@ use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN};
 
 /// The greatest distance between two lifelines that have captions beside them, in columns.
 const MAX_LIFELINE_SPACING: usize = 10;
-/// The captions get this many columns before the lifelines move further apart.
+/// The width that is reserved for the captions. The lifelines spread out only into the remaining
+/// columns.
 const PREFERRED_CAPTION_WIDTH: usize = 24;
 const MIN_CAPTION_WIDTH: usize = "decision(1,A)".len();
 
@@ -84,7 +85,8 @@ pub(super) fn lifeline_spacing_beside_captions(count: usize, width: usize) -> us
     spacing.clamp(MIN_LIFELINE_SPACING, MAX_LIFELINE_SPACING)
 }
 
-/// Includes even hidden leaders, because the arrow of each p1a and p2a needs a sender.
+/// Returns the processes that the view shows, plus any hidden leaders. The leaders are included
+/// because the arrow of each p1a and p2a needs a sender.
 fn shown_processes_and_all_leaders(run_view: &RunView<'_>) -> Vec<ProcessId> {
     let is_shown = |process: &ProcessId| {
         run_view.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
@@ -92,8 +94,9 @@ fn shown_processes_and_all_leaders(run_view: &RunView<'_>) -> Vec<ProcessId> {
     run_view.world().cluster().processes().filter(is_shown).collect()
 }
 
-/// Returns `true` if `process` acts, is the sender of the message, or misses a message in any of
-/// the steps in `step_numbers`.
+/// Returns `true` if `process` takes part in any of the steps in `step_numbers`. It takes part if
+/// it acts, if it is the sender or receiver of a delivered or dropped message, or if a message to
+/// it is lost.
 pub(super) fn is_involved_in_steps(
     run_view: &RunView<'_>,
     step_numbers: RangeInclusive<u32>,
@@ -150,8 +153,9 @@ impl<'a> StepMargin<'a> {
     }
 }
 
-/// Returns the caption of `steps`, which are one step or the deliveries of one broadcast. It names
-/// the message, or else summarizes the step. A note such as "chosen" follows if `width` allows.
+/// Returns the caption of `steps`, which are either one step or the deliveries of one broadcast.
+/// The caption shows the message that is delivered or dropped, and summarizes any other step. A
+/// note such as "chosen" follows if it fits in `width` columns.
 pub(super) fn caption_of_steps(
     run_view: &RunView<'_>,
     steps: &[&Step],
@@ -211,7 +215,7 @@ fn lost_message_line(
 }
 
 /// Returns the message of `envelope`, without its sender and receiver, in at most `width` columns.
-/// `step` delivers or drops it, and is `None` while it is in flight.
+/// `step` is the step that delivers or drops the message, or `None` if it is still in flight.
 pub(crate) fn message_line(
     run_view: &RunView<'_>,
     envelope: &Envelope,
@@ -223,7 +227,8 @@ pub(crate) fn message_line(
     let Some(rejection) = run_view.rejection(envelope, step) else {
         return highlight_notation(&first_fitting_text(texts, width), PLAIN);
     };
-    // Without color, only its note tells a late rejection from one that preempts.
+    // If the full note doesn't fit, try to keep the word "late". Without color, only that word
+    // distinguishes a late rejection from one that preempts the leader.
     let short_note = if rejection.is_late() { " late" } else { "" };
     let notes = [&format!(" {rejection}"), short_note, ""];
     let wordings = notes.map(|note| texts.each_ref().map(|text| format!("✗ {text}{note}")));

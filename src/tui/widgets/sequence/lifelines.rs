@@ -2,22 +2,23 @@
 //!
 //! A terminal can't draw a slanted line, so a message's arrow is in the row of its delivery. If the
 //! sender has acted or crashed since it sent the message, a dashed *delay line* leads from the row
-//! of the sending down to the arrow:
+//! in which the message was sent down to the arrow:
 //!
 //! ```text
 //! L0        A0        A1
-//! ●━━━━━━┳━━━━━━━━━┓  │     one broadcast, as a fan
+//! ●━━━━━━┳━━━━━━━━━┓  │     one broadcast, as a branching arrow
 //! │      ┗━▶│╮     ┗━▶│
 //! │         ✗╎        │     A0 crashes
 //! │◀━━━━━━━━━╯        │     its reply still arrives
 //! ●──────⊘            │     a message to A0 is dropped
-//! │              ◁────●     A1's reply is in flight, as a stub
+//! │              ◁────●     A1's reply is still in flight
 //! ```
 //!
-//! The delay lines of one sender share a column. Each joins it in the row of its sending, and any
-//! other arrow is drawn across it.
+//! All delay lines of one sender share a column. Each line joins that column in the row in which
+//! its message was sent. Other arrows are drawn across the column.
 //!
-//! A *mark* is a symbol on a lifeline, such as the `✗`, for what a step does to that process.
+//! A *mark* is a symbol on a lifeline, such as the `✗` above, that shows what a step does to that
+//! process.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -32,16 +33,17 @@ use crate::tui::widgets::highlight::{line_with_merged_spans, message_style, reje
 use crate::tui::widgets::text::junction_symbol;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN};
 
-/// The least distance between two lifelines, in columns.
+/// The minimum distance between two lifelines, in columns.
 pub(super) const MIN_LIFELINE_SPACING: usize = 3;
-/// With lifelines any closer, the branches of a fan would run into the delay lines.
+/// The minimum distance between lifelines at which a broadcast is drawn as a branching arrow. With
+/// less room, its branches would run into the delay lines.
 pub(super) const MIN_SPACING_FOR_FANS: usize = 6;
-/// The distance from a branch of a fan to its receiver.
+/// The distance from the point where a broadcast's arrow branches to the receiver's lifeline.
 const BRANCH_LENGTH: usize = 3;
 /// The greatest distance from the end of a dropped message's line to its receiver.
 const MAX_GAP_AFTER_LOSS: usize = 3;
 
-/// A row of a diagram, or the two rows of a fan.
+/// One row of a diagram, or the two rows of a broadcast's branching arrow.
 #[derive(Clone)]
 pub(super) enum DiagramEntry<'a> {
     /// Nothing but the lifelines.
@@ -87,7 +89,7 @@ pub(super) fn delivered_or_dropped_message(step: &Step) -> Option<&Envelope> {
     step.action.envelope().filter(|_| !is_duplication)
 }
 
-/// Returns the messages that are lost as `step` sends them, except those that the view hides.
+/// Returns the messages that `step` sends but that are lost at once, unless the view hides them.
 pub(super) fn shown_losses<'a>(
     run_view: &RunView<'_>,
     step: &'a Step,
@@ -121,8 +123,8 @@ impl Lifelines<'_> {
         (from != to).then_some((from, to))
     }
 
-    /// Returns the column of the `⊘` at which the line of `envelope` ends if it is dropped. That is
-    /// just before its receiver's lifeline, or on that lifeline if the message has no line.
+    /// Returns the column of the `⊘` that is drawn if `envelope` is dropped. The `⊘` is just before
+    /// the receiver's lifeline, or on that lifeline if the message has no arrow.
     pub(super) fn loss_column(&self, envelope: &Envelope) -> Option<usize> {
         let Some((from, to)) = self.arrow_columns(envelope) else {
             return self.column(envelope.to);
@@ -163,7 +165,7 @@ impl Lifelines<'_> {
         names.map(|name| format!("{name:0$}", self.spacing)).collect()
     }
 
-    /// Returns the rows of `entries`, with a mark on each process that a step happens to.
+    /// Returns the rows of `entries`, with the lifelines and their marks but no arrows.
     pub(super) fn rows_without_arrows(&self, entries: &[DiagramEntry<'_>]) -> Vec<Line<'static>> {
         let mut canvas = Canvas::with_marks(self, entries);
         canvas.mark_losses(entries);
@@ -200,7 +202,7 @@ pub(super) fn entries_with_start_rows<'e, 'a>(
 
 type StyledSymbol = (&'static str, Style);
 
-/// The mark of a process that receives a message, unless an arrow shows that.
+/// The mark of a process that receives a message. It is omitted if an arrow shows the delivery.
 const DELIVERY_MARK: &str = "•";
 const LIFELINE: StyledSymbol = ("│", DIM);
 const LOSS_MARK: StyledSymbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
@@ -222,7 +224,8 @@ impl<'a, T: Copy> SendingTimes<'a, T> {
         Self(times.collect())
     }
 
-    /// Returns `None` if no recorded step has sent `envelope`, as when a page hides that step.
+    /// Returns when the oldest copy of `envelope` was sent. Returns `None` if no recorded step has
+    /// sent it, as when a page hides that step.
     pub(super) fn of_oldest_copy(&self, envelope: &Envelope) -> Option<T> {
         self.0.get(envelope)?.front().copied()
     }
@@ -300,8 +303,8 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws a delay line for each message that would otherwise seem to leave after a later step of
-    /// its sender, or while its sender is down.
+    /// Draws a delay line for each message whose arrow would otherwise be misleading. Such a
+    /// message would seem to be sent after a later step of its sender, or while its sender is down.
     fn draw_delay_lines(&mut self, entries: &[DiagramEntry<'_>]) {
         let worlds = self.lifelines.worlds_before(entries);
         let Some(first_world) = worlds.first() else {
@@ -315,7 +318,8 @@ impl<'a> Canvas<'a> {
                 Some((envelope.from, column, sending_rows.of_oldest_copy(envelope)?))
             });
             let arrows: Vec<_> = arrows.collect();
-            // The arrows of a fan share their trunk, so either all of them are delayed or none is.
+            // The arrows of a broadcast share one trunk, so either all of them get a delay line or
+            // none does.
             let is_delayed = |process| {
                 let last_action = last_action_rows.get(&process).copied();
                 !world.is_up(process)
@@ -362,7 +366,7 @@ impl<'a> Canvas<'a> {
             && let Some(end) = self.lifelines.loss_column(envelope)
         {
             self.draw_shaft(row, (from, end), ("─", style));
-            // A delay line may have covered the mark.
+            // Draw the mark again, because a delay line may have covered it.
             self.cells[row][end] = LOSS_MARK;
             return;
         }
@@ -371,15 +375,16 @@ impl<'a> Canvas<'a> {
         self.draw_head(row, (from, to), step, style);
     }
 
-    /// Draws a trunk with a branch for each receiver. One line through all of them would look like
-    /// a message that each receiver passes on.
+    /// Draws a broadcast as a trunk with a branch for each receiver. A single line through all
+    /// receivers would look like a message that each receiver passes on to the next.
     fn draw_fan(&mut self, row: usize, steps: &[&Step]) {
         let arrow_of = |step| {
             let envelope = delivered_or_dropped_message(step)?;
             Some((self.lifelines.arrow_columns(envelope)?, envelope, step))
         };
         let mut arrows: Vec<_> = steps.iter().copied().filter_map(arrow_of).collect();
-        // The trunk to a far receiver would cover the branch to a near one.
+        // Draw the farthest receiver first. Otherwise its trunk would cover the branches to the
+        // nearer receivers.
         arrows.sort_by_key(|((from, to), ..)| std::cmp::Reverse(from.abs_diff(*to)));
         let mut trunk_directions = BTreeSet::new();
         for ((from, to), envelope, step) in arrows {
@@ -423,11 +428,13 @@ impl<'a> Canvas<'a> {
         self.cells[row][delay_line] = (junction_symbol(sides | direction), style);
     }
 
-    /// Draws an arrowhead beside the lifeline in column `to`, or on it if a delay line starts
-    /// beside it.
+    /// Draws an arrowhead next to the receiver's lifeline, which is in column `to`. If a delay line
+    /// starts in the arrowhead's cell, the arrowhead moves onto the lifeline, unless the lifeline
+    /// has the mark of a rejection.
     fn draw_head(&mut self, row: usize, (from, to): (usize, usize), step: &Step, style: Style) {
         let (head, mut column) = if from < to { ("▶", to - 1) } else { ("◀", to + 1) };
-        // The arrow makes the mark of a delivery redundant, but not that of a rejection.
+        // Erase the mark of an ordinary delivery, because the arrow already shows the delivery.
+        // Keep the mark of a rejection.
         if is_delivery_without_rejection(self.lifelines.run_view, step) {
             self.cells[row][to] = LIFELINE;
             let delay_line = self.delay_lines[row][column];
@@ -459,7 +466,7 @@ fn is_delivery_without_rejection(run_view: &RunView<'_>, step: &Step) -> bool {
         && run_view.rejection_sent_in(step).is_none()
 }
 
-/// Puts a mark on the lifelines of the processes that `step` happens to.
+/// Puts a mark on the lifeline of each process that `step` affects.
 fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [StyledSymbol]) {
     let run_view = lifelines.run_view;
     let mark = match step.action.class() {
@@ -494,7 +501,8 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [StyledSymbol]) {
     }
 }
 
-/// Returns the style of `envelope` in `step` or, without a step, now that it is in flight.
+/// Returns the style for the arrow of `envelope`. `step` is the step that delivers or drops the
+/// message, or `None` if it is still in flight.
 pub(super) fn arrow_style(
     run_view: &RunView<'_>,
     envelope: &Envelope,

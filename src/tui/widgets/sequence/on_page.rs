@@ -1,4 +1,5 @@
-//! The sequence diagram of a lesson's page: its steps, and below them the messages still in flight.
+//! The sequence diagram of a lesson's [page](crate::lesson::LessonFrame). It shows the page's
+//! steps, and below them the messages that are still in flight.
 //!
 //! ```text
 //! Leader L0    Acceptor A0  Acceptor A1
@@ -9,9 +10,9 @@
 //!     │◀━━━━━━━━━━━━●            │   ╯
 //! ```
 //!
-//! A broadcast is one branching arrow, a *fan*. If the labels don't fit above the arrows, they go
-//! to the right of the lifelines as *captions*. A *late reply* is a p1b or a p2b that its
-//! leader no longer waits for.
+//! A broadcast is drawn as one branching arrow. If the labels don't fit above the arrows, they go
+//! to the right of the lifelines, like the captions in the [panel's diagram](super::in_panel). A
+//! *late reply* is a p1b or a p2b that its leader no longer waits for.
 
 use itertools::Itertools;
 use ratatui::buffer::Buffer;
@@ -29,18 +30,20 @@ use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{draw_lines, role_name};
 use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN, leader_fill};
 
-/// Fits the steps that decide one command. This is a fixed height, so that a short screen doesn't
-/// begin with labels above the arrows and switch to captions after a few steps.
+/// The minimum height at which the labels go above the arrows. It fits the steps that decide one
+/// command. On a shorter screen, the diagram would begin with labels above the arrows and then have
+/// to switch to captions after a few steps.
 const MIN_HEIGHT_FOR_LABELS_ABOVE_ARROWS: u16 = 16;
-/// The least height for a blank row above each label.
+/// The minimum height for a blank row above each label.
 const MIN_HEIGHT_FOR_GAPS: u16 = 22;
-/// The least width for the brackets of the phases, and for the roles beside the names.
+/// The minimum width for the brackets that mark the phases, and for the roles beside the names.
 const MIN_WIDTH_FOR_BRACKETS: u16 = 72;
 /// The columns before the first lifeline and after the last one, with and without the brackets.
 const MARGINS_WITH_BRACKETS: (u16, u16) = (5, 13);
 const MARGINS_WITHOUT_BRACKETS: (u16, u16) = (2, 4);
 const BRACKET_WIDTH: u16 = 9;
-/// Bounds the work per redraw in a long run. No screen has room for more steps.
+/// The maximum number of steps to lay out, which bounds the work per redraw in a long run. No
+/// screen has room for more steps.
 const MAX_STEPS: u32 = 500;
 
 /// Draws the steps from `first_step` on. Every displayed process has a lifeline from the start.
@@ -58,7 +61,7 @@ pub(crate) fn draw(run_view: &RunView<'_>, first_step: u32, area: Rect, buf: &mu
 }
 
 /// Returns the page's steps, followed by at most `max_in_flight_entries` entries of messages in
-/// flight. Consecutive deliveries of a broadcast become one fan.
+/// flight. Consecutive deliveries of one broadcast are merged into a single entry.
 fn page_entries<'a>(
     lifelines: &Lifelines<'a>,
     first_step: u32,
@@ -76,8 +79,9 @@ fn page_entries<'a>(
     let past = steps.filter(is_shown).map(DiagramEntry::Step);
     let mut entries: Vec<DiagramEntry<'_>> = Vec::new();
     for entry in past.chain(in_flight_entries(run_view, max_in_flight_entries)) {
-        // A p1b that arrives after the quorum would seem to cause a p2a that is drawn below it. So
-        // insert each entry above any late replies to its sender.
+        // Insert each entry above any late replies to its sender that directly precede it.
+        // Otherwise a p1b that arrives after the quorum would seem to cause the p2a that is drawn
+        // below it.
         let late_replies = entries
             .iter()
             .rev()
@@ -130,8 +134,8 @@ fn continues_fan(lifelines: &Lifelines<'_>, entry: &DiagramEntry<'_>, step: &Ste
         && steps.iter().all(is_same_broadcast)
 }
 
-/// Returns the messages in flight, with one entry for equal messages in a row. If that makes more
-/// than `max_entries`, the last entry takes all the rest.
+/// Returns the messages in flight as entries. Consecutive equal messages share one entry. If that
+/// makes more than `max_entries` entries, the last entry holds all the remaining messages.
 fn in_flight_entries<'a>(run_view: &RunView<'a>, max_entries: usize) -> Vec<DiagramEntry<'a>> {
     let envelopes: Vec<_> =
         displayed_messages(run_view.run.get_or_replay(), run_view.view).collect();
@@ -195,7 +199,8 @@ fn draw_with_captions(
     draw_lines(rows, area, buf);
 }
 
-/// Returns entries that fill `height` rows. The messages in flight get at most half of them.
+/// Returns the newest entries, padded to fill `height` rows. The messages in flight get at most
+/// half of the rows.
 fn newest_entries<'a>(
     lifelines: &Lifelines<'a>,
     first_step: u32,
@@ -218,13 +223,13 @@ fn pad_to_height(entries: &mut Vec<DiagramEntry<'_>>, height: usize) {
     entries.extend(std::iter::repeat_n(DiagramEntry::Blank, missing));
 }
 
-/// A diagram that uses the whole width, with each label on its arrows.
+/// A diagram that spreads its lifelines over the whole width, and puts the labels at the arrows.
 struct LabeledDiagram<'a> {
     lifelines: Lifelines<'a>,
     area: Rect,
     /// The part of `area` that starts at the first lifeline, below the names.
     body: Rect,
-    /// The entries, with blank ones for the labels and the gaps.
+    /// The entries, including the blank entries that make room for the labels and the gaps.
     entries: Vec<DiagramEntry<'a>>,
     /// The labels, as `(column, row, text)` within `body`.
     labels: Vec<(u16, u16, Line<'static>)>,
@@ -324,8 +329,9 @@ impl<'a> LabeledDiagram<'a> {
         entry.messages().into_iter().filter_map(ends).collect()
     }
 
-    /// Returns the column for a label of `width` columns that must not cover a symbol of `entry`,
-    /// such as the `✗` of a crash: right of the processes involved if it fits, and else left.
+    /// Returns the column for a label that is `width` columns wide. The label goes to the right of
+    /// the processes involved in `entry` if it fits there, and otherwise to their left. That keeps
+    /// it from covering a mark, such as the `✗` of a crash.
     fn column_beside_processes(&self, entry: &DiagramEntry<'_>, width: usize) -> usize {
         let processes = entry.steps().iter().flat_map(|step| step.action.involved_processes());
         let columns = processes.filter_map(|process| self.lifelines.column(process));
@@ -352,8 +358,8 @@ impl<'a> LabeledDiagram<'a> {
         }
     }
 
-    /// Returns the text of `entry` between two spaces. It is bold, except for a message in flight
-    /// or a late reply.
+    /// Returns the text of `entry`, with a space on each side. The text is bold, except for a
+    /// message in flight or a late reply.
     fn label(&self, entry: &DiagramEntry<'_>) -> Line<'static> {
         let run_view = self.lifelines.run_view;
         let mut label = entry_text(run_view, entry, self.label_room().saturating_sub(3));
