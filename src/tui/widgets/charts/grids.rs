@@ -1,4 +1,5 @@
-//! Draws the *log grid* (slots by replica, on the left) and the *vote grid* (ballots by acceptor).
+//! Draws the *log grid*, which shows each replica's slots, and the *vote grid*, which shows each
+//! acceptor's votes in one slot. In this sketch, the log grid is on the left:
 //!
 //! ```text
 //! Log     1   2   3          Slot 1: accepted by ────
@@ -8,11 +9,13 @@
 //! B? = proposed
 //! ```
 //!
-//! A row starts with its *label*, such as `R0` or `0.0 A`. The *tag* "chosen" may end a vote row. A
-//! `✗` means that the acceptor has not voted in that ballot, and has promised a higher one. A `✓?`
-//! is a hypothetical vote, from a question to which the model checker has said "No".
+//! A row starts with a label, such as `R0` or `0.0 A`. A row of votes may end with a tag, such as
+//! "chosen". A `✗` means that the acceptor has not voted in that ballot, and has promised a higher
+//! one. A `✓?` is a hypothetical vote. It appears when the user has asked the model checker whether
+//! some votes can happen, and the answer is "No".
 //!
-//! For the safety proof, the grid marks ballots m and n, and the acceptors in both majorities:
+//! For the safety proof, the vote grid marks the ballots m and n. It also marks the acceptors that
+//! both voted in m and promised n:
 //!
 //! ```text
 //!         A0  A1  A2
@@ -40,7 +43,8 @@ use crate::tui::widgets::theme;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN, VIOLATION};
 
 pub(super) const LOG_LABEL_WIDTH: u16 = 7;
-/// Fits five slots, and leaves room for the vote grid.
+/// The width of the log grid in [`draw_log_below_divider`]. It fits five slots, and leaves room for
+/// the vote grid.
 const LOG_WIDTH_BELOW_DIVIDER: u16 = 27;
 const MIN_LOG_CELL_WIDTH: u16 = 4;
 const MAX_LOG_CELL_WIDTH: u16 = 8;
@@ -52,7 +56,7 @@ const MAX_VOTE_CELL_WIDTH: u16 = 4;
 const MIN_VOTE_GRID_WIDTH: u16 = 22;
 const TAG_WIDTH: u16 = " chosen".len() as u16;
 const PROMISED_TAG: &str = "promised";
-/// Fits `m` or `n`, and a blank.
+/// The width of the margin that marks the proof's ballots. It fits `m` or `n` and a space.
 const PROOF_MARGIN: u16 = 2;
 /// Precedes the first slot of a new configuration.
 const RECONFIGURATION_MARK: char = '▸';
@@ -80,7 +84,7 @@ pub(crate) fn log_grid(run_view: &RunView<'_>, size: Size) -> Text<'static> {
         log_row(label, cells, cell_width)
     });
     let mut text = Text::from(log_row(Span::styled("Log", BOLD), slots, cell_width));
-    // The replicas matter more than the `chosen` row.
+    // Omit the `chosen` row if it would take a row that a replica needs.
     let has_spare_row = usize::from(size.height) >= grid.rows.len() + 2;
     if has_spare_row && run_view.view.shows_concept(HideableConcept::Chosen) {
         text.push_line(log_row(Span::styled("chosen", DIM), chosen, cell_width));
@@ -138,8 +142,9 @@ pub(super) fn chosen_cell_span(
     }
 }
 
-/// Returns the text of `cell`. If it doesn't fit in `cell_width` columns, including a gap, the name
-/// is shortened. Without its `?`, `()` or dashes, a command would read as performed.
+/// Returns the text of `cell`. If the text and a gap don't fit in `cell_width` columns, only the
+/// command's name is shortened. The `?`, parentheses or dashes are kept, because a command without
+/// them would look as if it had been performed.
 pub(super) fn log_cell_span(
     run_view: &RunView<'_>,
     cell: LogCell,
@@ -242,14 +247,16 @@ impl VoteGrid {
         if self.proof.is_some() { PROOF_MARGIN } else { 0 }
     }
 
-    /// Returns the number of rows for n's promises and for the overlap.
+    /// Returns the number of extra rows for the proof: one for the promises of ballot n, and one
+    /// for the overlap.
     fn proof_rows(&self) -> u16 {
         let has_overlap = self.proof.is_some_and(|proof| proof.overlap.count() > 0);
         u16::from(self.n().is_some()) + u16::from(has_overlap)
     }
 
     pub(crate) fn lines(&self, size: Size) -> Vec<Line<'static>> {
-        // In the side panel of a short screen, the marks would push out even ballot m.
+        // Omit the proof's marks if they don't fit. In the side column of a short screen, their
+        // rows would leave no room even for ballot m.
         let height_with_marks = VOTE_HEADER_ROWS + self.rows.len() as u16 + self.proof_rows();
         if self.proof.is_some() && height_with_marks > size.height {
             return Self { proof: None, ..self.clone() }.lines(size);
@@ -261,8 +268,8 @@ impl VoteGrid {
         );
         let acceptor_count = self.acceptors.len() as u16;
         let max_rows = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
-        // A long command name may leave no room for the tag. The tag then goes below the rows or,
-        // if the grid has no spare row, the name is cut.
+        // A long command name may leave no room for the "chosen" tag. The tag then goes below the
+        // rows. If the grid has no spare row for it, the name is truncated instead.
         let min_cells_width = acceptor_count * MIN_VOTE_CELL_WIDTH;
         let label_room_without_tag = (size.width + 1).saturating_sub(min_cells_width);
         let label_room_with_tag = label_room_without_tag.saturating_sub(TAG_WIDTH);
@@ -311,7 +318,8 @@ impl VoteGrid {
         lines
     }
 
-    /// Adds n's promises to `rows` in ballot order, marks m and n, and points at their overlap.
+    /// Inserts the row of n's promises into `rows`, in ballot order. Also marks the rows of m and
+    /// n, and adds a row of arrows that point at the acceptors in the overlap.
     fn with_proof(
         &self,
         ProofMarks { ballots, promised_n, overlap }: ProofMarks,
@@ -364,7 +372,8 @@ impl VoteGrid {
     }
 }
 
-/// Returns the tag of a row whose hypothetical votes can't be cast. Its real votes are not to blame.
+/// Returns the tag of a row whose hypothetical votes are impossible. If the row also has real
+/// votes, the tag says that only the `✓?` votes are impossible.
 fn impossible_tag(row: &PValueVoteRow) -> Option<&'static str> {
     let has_real_vote = row.accepted_by.contains(&true);
     row.is_impossible.then_some(if has_real_vote { " ✓? is impossible " } else { " impossible " })

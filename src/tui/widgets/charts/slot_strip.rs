@@ -10,8 +10,9 @@
 //! Key:   A? = proposed,  (B) = behind a gap
 //! ```
 //!
-//! The *window* is the slots for which the replica may propose. A *gap* is an undecided slot before
-//! a decided slot. Only the replica that is furthest behind shows its window and counters.
+//! The *window* is the range of slots for which the replica may propose. A *gap* is an undecided
+//! slot before a decided slot. The window and the counters are shown only for the running replica
+//! that is furthest behind.
 
 use std::ops::Range;
 
@@ -29,9 +30,9 @@ use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{first_fitting_text, pad_to_width, wrap_line};
 use crate::tui::widgets::theme::{self, BOLD, DIM, FAULT, PLAIN};
 
-/// Fits `↑slot_out`, or three acceptors, and a blank.
+/// The maximum width of a cell. It fits `↑slot_out` or the names of three acceptors, plus a space.
 const MAX_CELL_WIDTH: u16 = 10;
-/// Fits `(A)` and a blank.
+/// The minimum width of a cell. It fits `(A)` and a space.
 const MIN_CELL_WIDTH: u16 = 4;
 
 /// The strips of all replicas, limited to the slots that fit in `width` columns.
@@ -53,7 +54,8 @@ impl<'a> SlotStrip<'a> {
         let wanted_slot_count = u16::try_from(last.0 - first_slot.0 + 1).unwrap_or(u16::MAX);
         let slot_count = wanted_slot_count.clamp(room / MAX_CELL_WIDTH, room / MIN_CELL_WIDTH);
         let first_shown_slot = Slot((last.0 + 1).saturating_sub(slot_count.into()));
-        // A wide window would scroll all performed slots away. Keep the last of them in view.
+        // Keep the last performed slot in view. A wide window would otherwise scroll all performed
+        // slots off the strip.
         let slot_out = run_view.world().most_advanced_replica().slot_out;
         let first_shown_slot =
             first_shown_slot.min(Slot(slot_out.0.saturating_sub(1))).max(first_slot);

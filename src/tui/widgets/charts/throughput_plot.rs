@@ -27,18 +27,21 @@ use crate::tui::widgets::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// The width of the vertical axis with its numbers.
 const SCALE_WIDTH: u16 = 6;
-/// The rows that labels must leave free: the title, the axis and two rows of bars.
+/// The number of rows that the events' labels must leave free, for the title, the axis and two rows
+/// of bars.
 const MIN_HEIGHT_WITHOUT_LABELS: u16 = 4;
-/// In a shorter plot, elections are marked on the time axis.
+/// The minimum height at which elections get their own row. In a shorter plot, they are marked on
+/// the time axis.
 const MIN_HEIGHT_FOR_ELECTION_ROW: u16 = 8;
 const MIN_WIDTH_FOR_LEGEND: u16 = 50;
-/// The possible seconds between two ticks of the time axis.
+/// The possible intervals between two ticks of the time axis, in seconds.
 const TICK_INTERVALS: [u64; 9] = [1, 2, 5, 10, 20, 60, 120, 300, 1200];
 const MIN_COLUMNS_PER_TICK: u16 = 10;
 /// The number of bar heights that one row can show, from `▁` to `█`.
 const LEVELS_PER_ROW: u16 = 8;
 
-/// A quantity as bars, with faults, changes of settings and elections below them.
+/// A bar chart of throughput or latency. Faults, changes of settings and elections are marked below
+/// the bars.
 pub(crate) struct ThroughputPlot<'a> {
     pub(crate) clock: &'a Clock,
     pub(crate) quantity: PlotQuantity,
@@ -51,7 +54,8 @@ pub(crate) struct ThroughputPlot<'a> {
 /// The text below the axis for one event.
 struct EventLabel {
     text: String,
-    /// Its place, within the rows of labels. They count upward, so that a stack reads in order.
+    /// The label's position within the rows of labels. Row 0 is the bottom row, so that stacked
+    /// labels read from oldest to newest.
     area: Rect,
 }
 
@@ -118,7 +122,8 @@ impl ThroughputPlot<'_> {
     fn draw_bars(&self, scale: Rect, area: Rect, buf: &mut Buffer) {
         let columns = u32::from(area.width);
         let time_of = |column| self.time_range.start + self.plotted_duration() * column / columns;
-        // The count of an unfinished second would look like a dip.
+        // Leave out the throughput of the current second. That second isn't over, so its count
+        // would look like a dip.
         let end = match self.quantity {
             PlotQuantity::Throughput => Duration::from_secs(self.now.as_secs()),
             PlotQuantity::Latency => self.now,
@@ -168,8 +173,8 @@ impl ThroughputPlot<'_> {
         }
     }
 
-    /// Writes round times on the `axis`, where the marks have left room. A mark may stand for a
-    /// tick.
+    /// Labels round times on the `axis`, wherever the events' marks have left room. If a mark is
+    /// already at the position of a tick, the mark stays and the tick is omitted.
     fn draw_ticks(&self, axis: Rect, buf: &mut Buffer) {
         let Range { start, end } = self.time_range;
         let is_wide_enough = |&seconds: &u64| {
@@ -184,7 +189,8 @@ impl ThroughputPlot<'_> {
         let seconds = start.as_secs() + 1..=end.as_secs();
         for second in seconds.filter(|second| second.is_multiple_of(interval)) {
             let x = axis.x + self.column_of(Duration::from_secs(second), axis.width);
-            // Without the dash, the time would seem to belong to a mark right after it.
+            // End the text with a dash. Otherwise the time would seem to belong to a mark that
+            // directly follows it.
             let text = format!("{second} s─");
             let tick = Rect::new(x, axis.y, 1, 1);
             let text_area = Rect::new(x + 1, axis.y, display_width(&text), 1);
@@ -198,8 +204,8 @@ impl ThroughputPlot<'_> {
         }
     }
 
-    /// Places the events' labels below their marks, in `row_count` rows of `width` columns. If room
-    /// runs out, older events get no label. The newest goes in the bottom row.
+    /// Places the events' labels below their marks, in `row_count` rows of `width` columns. The
+    /// newest label goes in the bottom row. If there isn't enough room, older events get no label.
     fn place_labels(&self, width: u16, row_count: u16) -> Vec<EventLabel> {
         let marks = self.clock.metrics().marks_since(self.time_range.start);
         let events = marks.filter_map(|(time, mark)| Some((time, describe_mark(mark)?)));

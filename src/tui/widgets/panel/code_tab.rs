@@ -16,7 +16,7 @@ use crate::tui::widgets::theme::{BOLD, DIM};
 /// Separates a line of code from the values that it ran with: `if b > ballot_num │ yes: 0.0 > 0`.
 pub(crate) const VALUE_SEPARATOR: &str = " │ ";
 const MAX_VALUES_PER_LINE: usize = 8;
-/// The rest of a line that wraps is indented by this many columns more than its start.
+/// The extra indentation, in columns, of the continuation rows of a wrapped line.
 const CONTINUATION_INDENT: usize = 4;
 
 pub(super) fn executed_code_lines(run_view: &RunView<'_>, width: u16) -> Vec<Line<'static>> {
@@ -59,7 +59,7 @@ fn continuation_indent(line: &ExecutedLine) -> String {
     " ".repeat(line.text.len() - line.text.trim_start().len() + CONTINUATION_INDENT)
 }
 
-/// Returns the rows of `line` without its values. What didn't run is dim.
+/// Returns the rows of `line` without its values. Code that didn't run is dimmed.
 pub(crate) fn code_rows(line: &ExecutedLine, width: u16) -> Vec<Line<'static>> {
     let indent = continuation_indent(line);
     let rows =

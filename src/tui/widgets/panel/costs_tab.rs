@@ -1,5 +1,5 @@
-//! The panel's Costs tab: the messages that each command took or, in timed mode, a plot with
-//! measurements.
+//! The panel's Costs tab. It lists how many messages each command and election took. In timed mode,
+//! it shows a plot and measurements instead.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -17,7 +17,8 @@ use crate::tui::widgets::text::{first_fitting_text, format_seconds, pad_to_width
 use crate::tui::widgets::theme;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT};
 
-/// The virtual time that the measurements cover, and the plot too if it is wide enough.
+/// The span of virtual time that the measurements cover. The plot covers the same span if it is
+/// wide enough.
 const PLOTTED_DURATION: Duration = Duration::from_secs(20);
 /// Minimum width for showing the measurements beside the plot.
 const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
@@ -127,8 +128,8 @@ impl<'a> TimedRunMetrics<'a> {
     }
 
     fn measurements(&self) -> Measurements {
-        // An interval excludes its end, where the current step is. At 0 s it stays empty, because a
-        // rate over a nanosecond would be absurd.
+        // Add a nanosecond to include the current step, because an interval excludes its end. At 0
+        // s, leave the interval empty, because a rate over one nanosecond would be meaningless.
         let end = if self.now.is_zero() { self.now } else { self.now + Duration::from_nanos(1) };
         self.clock.measure(self.time_range(PLOTTED_DURATION).start..end)
     }
@@ -143,7 +144,8 @@ impl<'a> TimedRunMetrics<'a> {
         }
         let measured = self.measurements();
         let Some(latency) = measured.median_latency else {
-            // A command that was submitted before the clock started has no latency.
+            // Commands may have completed even though there is no latency to show. Latency isn't
+            // measured for a command that was submitted before the clock started.
             return Line::styled(if measured.commands == 0 { "no response yet" } else { "" }, DIM);
         };
         let latency = format!("latency {} ms", latency.as_millis());

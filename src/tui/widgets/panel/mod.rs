@@ -1,5 +1,5 @@
-//! Draws the tabbed *panel*. On a wide screen, it is in a *side column*, below two grids. A
-//! lesson's page can also show the contents of the Code and Costs tabs.
+//! Draws the tabbed *panel*. On a wide screen, it is in the [side column](super::screens::run),
+//! below two grids. A lesson's page can also show the contents of the Code and Costs tabs.
 //!
 //! ```text
 //! Log     1   2   3                     the log grid
@@ -118,8 +118,8 @@ pub(super) fn tab_lines(
     lines.split_off(*scroll as usize)
 }
 
-/// Draws the panels that a page shows in place of the cluster. The sequence diagram takes the rows
-/// that the costs leave.
+/// Draws the panels that a page shows in place of the cluster. The sequence diagram gets the rows
+/// that the table of costs doesn't need.
 pub(super) fn draw_sequence_and_costs(
     run_view: &RunView<'_>,
     frame: &LessonFrame,
@@ -151,7 +151,8 @@ pub(super) fn draw_sequence_and_costs(
 /// `area`.
 pub(super) fn grids_height(scene: &Scene<'_>, area: Rect) -> u16 {
     let log_rows = grids::log_grid_height(&scene.run_view);
-    // The safety proof is about all ballots from m to n, and not only the highest ones.
+    // For the safety proof, make room for every ballot. The proof is about all ballots from m to n,
+    // not only the highest ones.
     let proof_grid = scene.votes.as_ref().filter(|grid| grid.proof.is_some());
     let vote_rows = proof_grid.map_or(0, |grid| grid.min_size().height).max(VOTE_GRID_ROWS);
     if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {

@@ -48,7 +48,7 @@ pub(crate) fn process_state_lines(
 }
 
 /// Returns the invariants that the run has violated so far. Returns `None` during a question,
-/// because the name of one could be the answer.
+/// because the name of a violated invariant could give away the answer.
 pub(crate) fn violated_invariants(run_view: &RunView<'_>) -> Option<Vec<Invariant>> {
     if run_view.spoiler == Some(Spoiler::Answer) {
         return None;
