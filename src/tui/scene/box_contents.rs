@@ -1,6 +1,5 @@
-//! The screen draws each process as a *box*. This module provides the text in it: the process's
-//! variables, its status (such as `waiting for slot 2`), and a leader's *tally* of promises or
-//! votes.
+//! Builds the text in the [box](super::picture) of each process: its variables, its status (such as
+//! `waiting for slot 2`), and a leader's *tally* of promises or votes.
 //!
 //! ```text
 //! ┏ Leader L0 ━━━━━━ ACTIVE ┓
@@ -9,7 +8,8 @@
 //! ┗━━━ slot 2 ○ ○ ○ 2 to go ┛  <- the Tally: heading, replies, remaining count
 //! ```
 //!
-//! Wordings are versions of one text, longest first. The screen uses the first that fits.
+//! *Wordings* are alternative versions of the same text, longest first. The screen uses the first
+//! version that fits.
 
 use std::fmt;
 
@@ -58,9 +58,9 @@ pub enum ReplyStatus {
 impl Tally {
     /// Returns the tally that `leader` shows in `state`, or `None` if it is counting nothing.
     ///
-    /// If `last_step` delivered a reply to a scout or commander, its tally is shown, even if the
-    /// reply completed the quorum. Otherwise the tally is that of the election, or of the first
-    /// slot that awaits votes.
+    /// If `last_step` delivered a reply to a scout or commander, this is the tally of that scout or
+    /// commander, even if the reply completed the quorum. Otherwise it is the tally of the
+    /// election, or of the first slot that awaits votes.
     pub fn new(
         view: &ViewOptions,
         state: &State,
@@ -102,18 +102,22 @@ impl Tally {
         })
     }
 
-    /// Returns the tally to which `step` delivered a reply, as the scout or commander has updated
-    /// it. A bug may have made it count a rejection, or credit the reply to another acceptor.
+    /// If `step` delivered a reply to a scout or commander of `leader`, returns the updated tally.
+    ///
+    /// The update follows what the handler recorded, not what the message says. A bug may make the
+    /// handler count a rejection, or credit the reply to another acceptor.
     fn after_reply(view: &ViewOptions, step: &Step, leader: &Leader) -> Option<Self> {
         let envelope = step.action.envelope().filter(|envelope| envelope.to == leader.id.into())?;
         let (request, waitfor) = step.handler_branches().find_map(reply_outcome)?;
-        // The leader ignores the outcome of an election that it has moved on from.
+        // Show no tally for the election of an earlier ballot, because the leader ignores its
+        // outcome.
         if matches!(request, PhaseRequest::P1a(ballot) if ballot != leader.ballot_num) {
             return None;
         }
         let leader_before = step.before.world.leader_state(leader.id);
         let before = Self::of_request(view, &step.before, leader_before, request)?;
-        // A commander that ignores an old rejection keeps the vote that has overtaken it.
+        // An acceptor's vote can arrive before its older rejection. If the commander ignores that
+        // rejection and keeps running, the vote stays counted.
         let keeps_counted = Self::of_request(view, &step.after, leader, request).is_some();
         let update = |&(acceptor, reply): &(AcceptorId, ReplyStatus)| match waitfor {
             Some(waitfor) if !waitfor.contains(acceptor) => (acceptor, ReplyStatus::Counted),
@@ -161,8 +165,8 @@ impl Tally {
     }
 }
 
-/// If a scout or commander handles a reply in `branch`, returns its request and its new `waitfor`.
-/// The latter is `None` if it took the reply as a rejection.
+/// If a scout or commander handles a reply in `branch`, returns its request and its new `waitfor`
+/// set. The set is `None` if the reply was treated as a rejection.
 const fn reply_outcome(branch: &HandlerBranch) -> Option<(PhaseRequest, Option<AcceptorSet>)> {
     Some(match *branch {
         HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot, waitfor }) => {
@@ -298,8 +302,8 @@ fn forgotten_vote_wordings(
         .then(|| wordings.map(|votes| format!("✗ lost {votes}")).into())
 }
 
-/// Returns wordings of the first vote that acceptor `id` should still have but doesn't (invariant
-/// A3). There are none if it has kept its votes, or if `view` hides them or the bug.
+/// Returns wordings of the first vote that acceptor `id` has lost, in violation of invariant A3.
+/// The result is empty if the acceptor has kept its votes, or if `view` hides the votes or the bug.
 pub fn lost_vote_wordings(view: &ViewOptions, state: &State, id: AcceptorId) -> Vec<String> {
     if !view.shows_field(id.into(), ProcessField::Accepted)
         || view.hides_enabled_bug(state.world.context())
@@ -375,8 +379,9 @@ pub struct VisibleField {
     pub field: ProcessField,
     /// Whether it is displayed as a list rather than as a single value.
     pub is_list: bool,
-    /// Pairs of an entry's text and whether the last step added or changed it. A single value is
-    /// one entry. For a list, these are its last entries, sorted by slot and then ballot.
+    /// The text of each entry, and whether the last step added or changed that entry. A single
+    /// value is one entry. For a list, these are its last entries, sorted by slot and then by
+    /// ballot.
     pub values: Vec<(String, bool)>,
     /// The value that the last step replaced, unless the variable is a list.
     pub previous_value: Option<String>,
@@ -456,8 +461,8 @@ fn format_replacement(notation: Notation, slot: Slot, old: CommandId, new: Comma
     notation.tuple(&[slot.to_string(), change])
 }
 
-/// If `process` is a leader, writes each of its proposals that `step` replaced as
-/// `⟨1, B → A⟩`. `fields` are its fields after that step, with no changes marked.
+/// If `process` is a leader, rewrites each proposal that `step` replaced in the form `⟨1, B → A⟩`.
+/// `fields` must be the leader's fields after that step, with no changes marked.
 pub(super) fn mark_replaced_proposals(
     fields: &mut [VisibleField],
     view: &ViewOptions,

@@ -1,5 +1,5 @@
-//! Decides what the box of each process shows, and on which side of a partition the box stands. The
-//! [`Story`] says what to point out about the last step.
+//! Decides what the [box](super::picture) of each process shows, and which side of a partition it
+//! is on. The [`Story`] determines which effects of the last step are marked.
 
 use std::time::Duration;
 
@@ -47,7 +47,8 @@ fn process_box(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) ->
     if let Some(step) = story.step_for_replaced_proposals {
         mark_replaced_proposals(&mut fields, view, step, process);
     }
-    // Changes and selections are both drawn in reverse video, so a selection hides the changes.
+    // Don't mark changes while the user is selecting something, because changes and selections are
+    // both drawn in reverse video.
     let marks_changes =
         input.selection.is_none() && step.is_some_and(|step| acts_notably_in(step, process));
     let mut node = ProcessBox {
@@ -66,8 +67,8 @@ fn process_box(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) ->
     match process {
         ProcessId::Leader(id) => {
             let leader = world.leader_state(id);
-            // No process sees the moment when a command is chosen or a leader becomes outdated.
-            // So a view that hides what is chosen also hides the "outdated" badge.
+            // A view that hides what is chosen also hides the "outdated" badge. Both are facts that
+            // no process can observe at the moment when they become true.
             let may_mark_outdated = story.marks_outdated_leaders && view.shows_concept(Chosen);
             if may_mark_outdated && outdated_leaders(world).any(|outdated| outdated.id == id) {
                 node.badge = Some(NodeBadge::Outdated);
@@ -79,7 +80,8 @@ fn process_box(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) ->
             node.election_countdown = election_countdown(input, id);
         }
         ProcessId::Acceptor(id) => {
-            // The vote grid still has a lost vote, so its box says why `accepted` doesn't.
+            // If the acceptor has lost a vote, say so in its status. That explains why the vote is
+            // still in the vote grid but is missing from `accepted`.
             if node.status_wordings.is_empty() && Disclosure::of(input).shows_notes {
                 node.status_wordings = lost_vote_wordings(view, run.state(), id);
             }
@@ -123,9 +125,10 @@ fn changed_fields(fields: &[VisibleField]) -> Vec<ProcessField> {
     changed
 }
 
-/// Returns `true` if the leader of `ballot` is on screen and has moved on to a higher ballot. All
-/// ballots of a leader have one color, so coloring an acceptor's title for `ballot` would suggest
-/// that it has adopted the higher ballot.
+/// Returns `true` if the leader of `ballot` is on screen and now uses a higher ballot.
+///
+/// All ballots of a leader have the same color. If an acceptor's title were still colored for
+/// `ballot`, the acceptor would appear to have adopted the higher ballot.
 fn has_visible_leader_moved_past(view: &ViewOptions, world: &World, ballot: Ballot) -> bool {
     let owner = world.leader(ballot.leader);
     view.shows_process(ballot.leader.into())
@@ -183,8 +186,8 @@ pub(super) fn side_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<SideV
 
 /// Returns the processes on each side of the partition, the largest side first.
 ///
-/// If the cut links don't divide all servers into groups, there is only one side. Clients that
-/// reach everyone are on the first side.
+/// Clients and hidden processes that belong to none of the partition's groups go on the first side.
+/// If any other process belongs to no group, all processes are returned as a single side.
 fn partition_sides(view: &ViewOptions, world: &World) -> Vec<Vec<ProcessId>> {
     let cluster = world.cluster();
     let groups = world.partition().map(|cut| cut.groups_by_size()).unwrap_or_default();
@@ -208,7 +211,8 @@ fn badge(state: &State, process: ProcessId) -> Option<NodeBadge> {
         return Some(NodeBadge::Crashed);
     }
     let role_badge = role_badge(state, process);
-    // A slow leader's border still shows that it is active, but these two need their badge.
+    // "Slow" replaces the role's badge, except for "preempted" and "conflict". The "active" badge
+    // can be replaced because the leader's border also shows that it is active.
     let is_alarming = matches!(role_badge, Some(NodeBadge::Preempted | NodeBadge::Conflict));
     if world.is_slow(process) && !is_alarming {
         return Some(NodeBadge::Slow);
@@ -224,7 +228,8 @@ fn role_badge(state: &State, process: ProcessId) -> Option<NodeBadge> {
             if leader.active {
                 Some(NodeBadge::Active)
             } else if leader.preempted_by.is_some() {
-                // Its scout may still be running, if the rejection was for an earlier ballot.
+                // Check this before `is_scouting`. The leader's scout may still be running if the
+                // rejection was for an earlier ballot.
                 Some(NodeBadge::Preempted)
             } else if leader.is_scouting() {
                 Some(NodeBadge::Scouting)
@@ -235,7 +240,7 @@ fn role_badge(state: &State, process: ProcessId) -> Option<NodeBadge> {
         ProcessId::Acceptor(id) => match world.acceptor_status(id) {
             AcceptorStatus::Member => None,
             // A new acceptor may promise a ballot while earlier slots still use the old acceptors.
-            // It is then at work, so it gets no "standby" badge.
+            // It is already taking part in the protocol then, so it gets no "standby" badge.
             AcceptorStatus::Standby if world.promised_ballot(id).is_some() => None,
             AcceptorStatus::Standby => Some(NodeBadge::Standby),
             AcceptorStatus::Retired => Some(NodeBadge::Retired),
@@ -247,8 +252,10 @@ fn role_badge(state: &State, process: ProcessId) -> Option<NodeBadge> {
     }
 }
 
-/// Returns `true` if `replica` has a decision for a slot on which the replicas disagree. The
-/// violation names only two of them, but a third must differ from one of those.
+/// Returns `true` if `replica` has a decision for a slot on which the replicas disagree.
+///
+/// The violation names only two replicas. Any other replica with a decision for that slot must
+/// disagree with at least one of the two, so it is in conflict as well.
 fn has_conflicting_decision(state: &State, replica: ReplicaId) -> bool {
     let decisions = &state.world.replica_state(replica).decisions;
     state.monitor.all_state_violations().any(|violation| match violation {
@@ -259,7 +266,8 @@ fn has_conflicting_decision(state: &State, replica: ReplicaId) -> bool {
     })
 }
 
-/// Returns all fields of `process` that survive a crash, and the fields of its box that don't.
+/// Returns the fields of `process` that survive a crash, and the fields that are lost. The second
+/// list includes only fields that a box can show.
 fn stored_and_lost_fields(
     world: &World,
     process: ProcessId,

@@ -1,7 +1,7 @@
 //! How much a screen may tell the user.
 //!
-//! The sandbox tells everything. Within a lesson, saying that the cluster is stuck could answer an
-//! open exercise or mention things that haven't been taught yet.
+//! The sandbox hides nothing. A lesson shows less, because a statement such as "the cluster is
+//! stuck" could answer an open exercise or mention things that haven't been taught yet.
 
 use super::input::{SceneInput, ScreenKind};
 use crate::engine::narration::{HideableConcept, ViewOptions};
@@ -51,7 +51,8 @@ impl DetailLevel {
 impl Disclosure {
     pub(super) fn of(input: &SceneInput<'_>) -> Self {
         let detail = match input.screen {
-            // The user has switched from a lesson's page to free play and picks the steps.
+            // Report everything once the user has left a lesson's page for free play, because the
+            // user now picks the steps.
             ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => DetailLevel::Full,
             _ => DetailLevel::of(input.view),
         };
@@ -60,7 +61,8 @@ impl Disclosure {
                 detail,
                 spoiler: None,
                 shows_outcome: input.shows_outcome,
-                // If the page asks a question, "stuck" could be the answer.
+                // Hide the verdict on progress if the user came from an exercise, because "stuck"
+                // could be the answer.
                 shows_progress: !page.is_some_and(|page| page.frame.is_exercise()),
                 shows_notes: detail == DetailLevel::Full,
             },

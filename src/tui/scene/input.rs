@@ -26,13 +26,15 @@ pub struct SceneInput<'a> {
     pub is_playing: bool,
     /// The action that Space applies.
     pub next_action: Option<&'a Action>,
-    /// Whether the user has just taken a step in place of the steps that were ahead.
+    /// Whether the user has just started a new branch, by taking a step that differs from the
+    /// recorded next step.
     pub has_started_branch: bool,
-    /// Whether the user has turned on previews of what `next_action` will lead to.
+    /// Whether the user has turned on the preview of the outcome of `next_action`.
     pub shows_outcome: bool,
     /// What the user is picking, with the arrow keys or in a prompt.
     pub selection: Option<Selection<'a>>,
-    /// Whether the user chooses which messages to deliver, and so has to be able to read them all.
+    /// Whether the user is choosing by hand which messages to deliver, and so needs to read their
+    /// labels.
     pub is_choosing_messages: bool,
     /// The animation, or `None` if the picture is still.
     pub motion: Option<Motion<'a>>,
@@ -41,15 +43,16 @@ pub struct SceneInput<'a> {
 /// The kinds of screen that show a run.
 #[derive(Clone, Copy)]
 pub enum ScreenKind<'a> {
-    /// The user takes any steps. The page is given if the user came here from a lesson.
+    /// [Free play](crate::tui::app::Session). If the user came here from a lesson, this has the
+    /// page that they left.
     FreePlay(Option<SourcePage<'a>>),
     /// A lesson's task, until it is solved.
     Task {
-        /// The lesson frame (what is shown between two key presses) that poses the task.
+        /// The frame that poses the task.
         frame: &'a LessonFrame,
         /// Whether the student has had a hint, or is now being told of a mistake.
         shows_hint_or_mistake: bool,
-        /// Whether the task has just opened with moves from an earlier visit.
+        /// Whether the task has just been reopened, with the moves from an earlier visit restored.
         is_resumed: bool,
     },
     /// Any other frame of a lesson, on screen or in a handout.
@@ -103,8 +106,9 @@ impl<'a> SceneInput<'a> {
         }
     }
 
-    /// Returns the message that moves next: the one that is being animated, the one that the user
-    /// has selected, or else the one that Space delivers.
+    /// Returns the next message to be delivered. That is the message being animated, if there is
+    /// one. Otherwise it is the user's selection or, without a selection, the message that Space
+    /// delivers.
     pub const fn next_message(&self) -> Option<&'a Envelope> {
         if let Some(Motion::ArrivingAtReceiver { envelope, .. }) = self.motion {
             return Some(envelope);
@@ -146,8 +150,8 @@ pub struct SourcePage<'a> {
 }
 
 impl SourcePage<'_> {
-    /// Returns `true` if the last step of `run` only prepared the page's initial state. The page
-    /// didn't narrate that step, so free play doesn't either.
+    /// Returns `true` if the last step of `run` is part of the page's setup. The page didn't
+    /// narrate that step, so free play doesn't narrate it either.
     pub(super) fn is_last_step_page_setup(self, run: &RunTree) -> bool {
         self.is_at_start
             && !self.frame.narrates_last_step

@@ -1,10 +1,10 @@
-//! Decides how the drawn cluster shows each message. A message's *label* is its text, and its
-//! *digit* is the key that delivers it. There are four stages:
+//! Decides how the [picture](super::picture) shows each message. There are four stages:
 //!
 //! 1. `list_messages` collects the messages to draw.
 //! 2. `merge_labels_across_slots` lets messages that differ only in slot and command share a label.
 //! 3. `prominence` decides how much each message stands out.
-//! 4. `fold_crowds` turns labels at the acceptors into dots, so that the others can be read.
+//! 4. `fold_crowds` turns some labels at the acceptors into dots, so that the rest are easy to
+//!    read.
 
 use itertools::{Itertools, chain};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -18,11 +18,11 @@ use crate::engine::sim::{Envelope, Step};
 use crate::engine::timeline::{Bundle, RunTree, anchor_in_flight};
 use crate::lesson::ShownRun;
 
-/// Returns the messages to draw. `story` says which of them to point out.
+/// Returns the messages to draw. `story` determines which of them are emphasized.
 pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
     let run = match input.run {
         ShownRun::Recorded(run) => run,
-        // A plot has too many messages to follow.
+        // Draw no messages below a plot, because there are too many to follow.
         ShownRun::Plotted(_) => return Vec::new(),
     };
     let mut messages = list_messages(run, input, story);
@@ -46,7 +46,8 @@ fn list_messages<'a>(
     story: &Story<'a>,
 ) -> Vec<MessageView<'a>> {
     let world = run.world();
-    // With many messages in flight, one pass is much faster than a lookup for each message.
+    // Find all duplicates in one pass. With many messages in flight, that is much faster than
+    // looking up each message.
     let copies = world.network().messages_with_copy_counts();
     let duplicates: FxHashMap<_, _> = copies.filter(|(_, copies)| *copies > 1).collect();
     let rejection = |envelope, state| match state {
@@ -113,8 +114,8 @@ fn merge_labels_across_slots<'a>(
     let (mut label_indices, mut seen_slots) = (FxHashMap::default(), FxHashSet::default());
     for mut message in messages {
         let slot = message.envelope.message.slot();
-        // A shared label lists only slots, so it can show neither a duplicate ("×2") nor two
-        // commands for one slot.
+        // Don't merge a duplicated message, or a second message for the same slot. A shared label
+        // lists only slots, so it can show neither "×2" nor two commands for one slot.
         if let Some(bundle) = Bundle::of(message.envelope)
             && message.copies <= 1
             && !step.is_some_and(|step| {
@@ -141,8 +142,8 @@ fn merge_labels_across_slots<'a>(
     merged
 }
 
-/// Returns `true` if `envelope` is a p2a whose command has replaced its leader's own proposal in
-/// `step`. That is the key moment of Paxos, so the message keeps its own label.
+/// Returns `true` if `envelope` is a p2a whose command replaced the leader's own proposal in
+/// `step`. That replacement is the key moment of Paxos, so such a message keeps its own label.
 fn overrides_proposal(step: &Step, envelope: &Envelope) -> bool {
     let (ProcessId::Leader(id), Message::P2a { pvalue }) = (envelope.from, &envelope.message)
     else {
@@ -164,7 +165,8 @@ fn prominence(
         Highlight::Broadcast => message.is_just_sent,
         Highlight::Next => message.is_next && !message.is_held(),
     };
-    // A highlight would compete with the selection, or make a crashed sender look alive.
+    // Highlight nothing while the user is selecting a message, because that would compete with the
+    // selection. Don't highlight a message from a crashed sender, which would then look alive.
     let is_highlighted = is_highlight_candidate
         && !input.is_selecting_message()
         && input.run.world().is_up(message.envelope.from);
@@ -183,7 +185,8 @@ fn prominence(
         MessageState::LinkCut | MessageState::ReceiverDown if story.mode.is_interactive() => {
             Prominence::Folded
         }
-        // `Recent` would let this message, which has no digit, displace a label that has one.
+        // Treat a new message without a digit as `Waiting`. As `Recent`, it could displace the
+        // label of a message that has a digit.
         _ if message.is_just_sent && message.digit.is_none() && story.mode.is_interactive() => {
             Prominence::Waiting
         }
@@ -193,16 +196,18 @@ fn prominence(
     }
 }
 
-/// Folds the labels at each acceptor that has a crowd: a message that is not
-/// [in focus](phase_in_focus), or both a request and a reply, or any at all if the run
-/// `has_too_many_messages`.
+/// Folds the less relevant messages at each acceptor that has a crowd.
 ///
-/// The messages that the last step sent are *narrated*, and never fold. The next message is narrated
-/// too, unless [a milestone has just caused a broadcast](has_milestone_caused_broadcast), or it is
-/// [a late rejection, and requests are waiting](would_late_rejection_hide_requests).
+/// The messages at an acceptor are a crowd if one of them is not [in focus](phase_in_focus), or if
+/// there is a focus and they include both a request and a reply. If `has_too_many_messages` is set,
+/// the messages at every acceptor are a crowd.
+///
+/// *Narrated* messages never fold. They are the messages that the last step sent and, usually, the
+/// next message. The next message doesn't count as narrated if [`has_milestone_caused_broadcast`]
+/// or [`would_late_rejection_hide_requests`].
 ///
 /// An acceptor without a narrated message keeps the label of one message that is in focus. If there
-/// is no focus, it keeps a label only if it has a single message.
+/// is no focus, the acceptor keeps a label only if it has a single message.
 fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many_messages: bool) {
     let narrates_next = !has_milestone_caused_broadcast(messages, story)
         && !would_late_rejection_hide_requests(messages);
@@ -213,8 +218,9 @@ fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many
         |message: &MessageView<'_>| focus.is_some() && ballot_and_phase(message.envelope) != focus;
     let next = messages.iter().find(|message| message.is_next);
     let next_slot = next.and_then(|next| next.envelope.message.slot());
-    // A reply stays its acceptor's one label for the step in which it arrives. Its trail would
-    // otherwise have to get around a request that has just unfolded.
+    // A reply that has just been delivered still counts among its acceptor's messages. Otherwise a
+    // request at that acceptor would get its label back, and the reply's dashed wire would have to
+    // be routed around that label.
     let members = messages.iter_mut().filter(|message| {
         let is_at_acceptor = matches!(anchor_in_flight(message.envelope), ProcessId::Acceptor(_));
         let has_arrived =
@@ -241,8 +247,8 @@ fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many
         });
         let keeps_first = if focus.is_some() { !is_leftover(stack[0]) } else { stack.len() == 1 };
         for (index, message) in stack.into_iter().enumerate() {
-            // The few labels that remain take the first rows, and leave the others to wires and
-            // dots.
+            // Clear the assigned row, so that the few remaining labels move to the first rows. That
+            // leaves the other rows for wires and dots.
             message.assigned_row = None;
             let keeps_label = never_folds(message) || index == 0 && keeps_first;
             if !keeps_label {
@@ -252,8 +258,11 @@ fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many
     }
 }
 
-/// Returns `true` at a win, or at a preemption in a duel. The picture is then about the new
-/// broadcast, and a next message from an earlier phase would only get in the way of its wires.
+/// Returns `true` if the last step is a milestone at which a delivery made a leader send new
+/// requests. That happens when a leader wins an election, or is preempted and retries at once.
+///
+/// The picture is then about the new requests. The label of a next message from an earlier phase
+/// would only obstruct their wires.
 fn has_milestone_caused_broadcast(messages: &[MessageView<'_>], story: &Story<'_>) -> bool {
     matches!(story.subject, Some(Subject::Delivered(_)))
         && messages.iter().any(|message| message.is_just_sent && is_request(message))
@@ -271,11 +280,15 @@ const fn is_request(message: &MessageView<'_>) -> bool {
     matches!(message.envelope.to, ProcessId::Acceptor(_))
 }
 
-/// Returns the ballot and phase to spell out: that of the next message and of those just sent, or
-/// else that of the milestone just reached, or else the latest one in flight.
+/// Returns the ballot and phase that are *in focus*, which means that their messages may keep their
+/// labels in a crowd.
 ///
-/// Returns `None` if the first two differ, as when L1 starts an election while a `p1a` of L0 is
-/// next. The narration is then about both.
+/// The focus comes from the narrated messages that can be delivered. If none of them belongs to a
+/// phase, it comes from the message that has just caused a milestone. Failing that, it is the
+/// highest ballot and phase among the deliverable messages.
+///
+/// Returns `None` if the narrated messages differ in ballot or phase, as when L1 starts an election
+/// while a `p1a` from L0 is next. The narration is then about both.
 fn phase_in_focus(
     messages: &[MessageView<'_>],
     story: &Story<'_>,

@@ -4,8 +4,9 @@
 //! SceneInput ──▶ Scene::of ──▶ Scene ──▶ widgets
 //! ```
 //!
-//! A *scene* is all that a screen shows of a run. It borrows the run, and doesn't depend on the
-//! size of the terminal. The main fields of a [`Scene`] are:
+//! A *scene* is everything that a screen shows of a [run](crate::engine::timeline::RunTree). It
+//! borrows the run, and doesn't depend on the size of the terminal. The main fields of a [`Scene`]
+//! are:
 //!
 //! ```text
 //!  Sandbox             step 15  ✓ safe  ✓ can decide    safety, progress
@@ -19,8 +20,9 @@
 //!  Next: L0 receives p2b(0.0, 1) from A0.               narration
 //! ```
 //!
-//! Start with `screens.rs`, which builds the scene of each kind of screen, and `story.rs`, which
-//! says what its picture points out. [`picture`] defines the terms for the parts of the cluster.
+//! Start with `screens.rs`, which builds the scene for each kind of screen, and `story.rs`, which
+//! decides which messages and changes to emphasize. The [`picture`] module defines the terms for
+//! the parts of the drawn cluster.
 
 pub mod box_contents;
 mod boxes;
@@ -59,11 +61,12 @@ use crate::lesson::{LessonFrame, TimedPart};
 pub struct Scene<'a> {
     /// The drawn cluster: the boxes of the processes, and the messages.
     pub picture: ClusterPicture<'a>,
-    /// What takes the middle of the screen.
+    /// The content in the middle of the screen.
     pub main_content: MainContent<'a>,
     /// The code in the page's panel, or `None` if there is no such panel or no handler is running.
     pub code: Option<OwnerCode>,
-    /// Whether the page has a panel for code. It keeps its rows during a step that runs no code.
+    /// Whether the page has a code panel. The panel's rows stay reserved during a step that runs no
+    /// code.
     pub has_code_panel: bool,
     /// The replicas' logs, if a lesson's page draws them above the main content.
     pub slot_strip: Option<SlotStripSpec>,
@@ -73,13 +76,15 @@ pub struct Scene<'a> {
     pub grows_with_terminal: bool,
     /// The vote grid, if there is one.
     pub votes: Option<VoteGrid>,
-    /// Whether to draw the log grid, because some replica's log is not shown in a box.
+    /// Whether to add the log grid to the layout of a lesson's page during free play, because some
+    /// replica's log is not shown in a box.
     pub shows_log_grid: bool,
     /// Whether any invariant is violated.
     pub safety: SafetyStatus,
     /// Whether the cluster can still decide, or `None` if that is hidden.
     pub progress: Option<ProgressVerdict>,
-    /// What is chosen in the task's slot, or else in the latest slot, as in `slot 1: A is chosen`.
+    /// A headline such as `slot 1: A is chosen`. It is about the task's slot if there is one, and
+    /// otherwise about the slot that was chosen most recently.
     pub chosen_headline: Option<String>,
     /// The lines below the cluster, in order.
     pub narration: Vec<StatusLine>,
@@ -89,11 +94,11 @@ pub struct Scene<'a> {
     pub next_action: Option<&'a Action>,
     /// The whole run, for the side panels and the log grid.
     pub run_view: RunView<'a>,
-    /// What the picture points out. An exported figure of this scene reuses it.
+    /// What the picture emphasizes. It is stored so that a figure can be exported from this scene.
     story: Story<'a>,
 }
 
-/// What takes the middle of the screen.
+/// The content in the middle of the screen.
 #[derive(Clone, Copy)]
 pub enum MainContent<'a> {
     /// The drawn cluster.
@@ -107,7 +112,7 @@ pub enum MainContent<'a> {
 /// The place of a lesson's text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TextPlacement {
-    /// Above the main content, because the text is the point.
+    /// Above the main content, because the text is the main part of the page.
     Above,
     /// Below the main content.
     Below,
@@ -121,9 +126,9 @@ pub enum TextPlacement {
 /// How the lines of narration are formatted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NarrationStyle {
-    /// With "Last:" and "Next:", in at least two rows.
+    /// Each line starts with a prefix such as "Last:" or "Next:". At least two rows are reserved.
     Labeled,
-    /// As sentences, in at least one row.
+    /// The lines have no prefix. At least one row is reserved.
     Sentences,
     /// Like `Sentences`, but without the last step, which the slide's text already describes.
     /// Screen readers still get that step.

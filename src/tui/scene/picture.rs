@@ -1,4 +1,6 @@
-//! The *picture*: the cluster as it is to be drawn. It is all that `widgets::cluster` gets to see.
+//! The *picture* is a description of the cluster as it should be drawn. It is the only input that
+//! the widgets in `widgets::cluster` get about the run. This module also defines the terms for the
+//! parts of a picture:
 //!
 //! ```text
 //! ╭ Leader L0 ───────────────────╮                 a box (ProcessBox)
@@ -9,17 +11,26 @@
 //! ╭ Acceptor A0 ─────────────╮  ╭ Acceptor A1 ─╮
 //! ```
 //!
-//! - A *label* is the text of a message. It starts with its *digit*, the key that delivers it, and
-//!   may end with a *tag*, such as "next".
-//! - A *dot* stands for a message whose label doesn't fit or would distract.
-//! - A *wire* is a line from the sender to the receiver. A message gets one if there is room.
-//! - The *anchor* of a message is the process beside whose box it is drawn.
-//! - The *subject* is the message that the picture is about, usually the one just delivered.
-//! - A *held* message is in flight but can't be delivered: its link is cut or its receiver is down.
-//! - A *crowd* is the messages that wait at an acceptor, when there are too many to read, some are
-//!   left over from another ballot or phase, or they include both a request and a reply. Free play
-//!   spells out one ballot and phase, and *folds* the rest into dots. They unfold while the user
-//!   picks the messages to deliver by hand.
+//! - A *box* shows the name and the variables of one process.
+//! - A *label* is the text of a message. It is drawn beside the box of the message's
+//!   [anchor](crate::engine::timeline::anchor_in_flight), and may start with the
+//!   [digit](crate::engine::timeline::Digits) that delivers the message.
+//! - A *tag* is a short note at the end of a label, such as "next" or "delivered".
+//! - A *dot* is drawn instead of a label that doesn't fit or that would distract.
+//! - A *wire* is a line from a message's sender to its receiver. It is drawn only if there is room.
+//! - The *subject* is the message that the picture is about. It is usually the message that the
+//!   last step delivered or, if an acceptor replied to that message, the reply.
+//! - A *held* message is in flight but can't be delivered, because its link is cut or its receiver
+//!   is down.
+//! - To *fold* a message is to draw it as a dot on a screen of any size, even if its label would
+//!   fit.
+//! - A *crowd* is a group of messages at one acceptor that would be confusing if each had a label.
+//!   That is the case if too many messages are in flight, if some are left over from another ballot
+//!   or phase, or if the group has both a request and a reply.
+//!
+//! In [free play](crate::tui::app::Session), the picture keeps the labels of the most relevant
+//! messages in a crowd, and folds the others. Crowds don't fold while the user is choosing by hand
+//! which messages to deliver.
 
 use std::fmt;
 use std::time::Duration;
@@ -46,8 +57,8 @@ pub struct ClusterPicture<'a> {
     pub sides: Vec<SideView>,
     /// The links that are cut, in words.
     pub cut_links: Option<String>,
-    /// The messages in flight, oldest first, then those that were just lost, and last the delivered
-    /// one.
+    /// The messages to draw. Those in flight come first, from oldest to newest. They are followed
+    /// by the messages that were just lost, and then by the message that was just delivered.
     pub messages: Vec<MessageView<'a>>,
     /// Whether the labels begin with their digits.
     pub shows_digits: bool,
@@ -57,19 +68,24 @@ pub struct ClusterPicture<'a> {
     pub has_selection: bool,
     /// Whether the picture belongs to a page, a task or free play.
     pub mode: PictureMode,
-    /// Whether the page has a question or a task, whose reader has to see what the messages say.
+    /// Whether the page has a question or a task. The layout then tries to make room for the labels
+    /// of the deliverable messages, which the student has to read.
     pub is_on_exercise_page: bool,
-    /// Whether each row of boxes says what its role is for, as in a new sandbox.
+    /// Whether to draw a caption that explains the role of each row of boxes, as a new sandbox
+    /// does.
     pub explains_roles: bool,
-    /// Whether the picture tries to show everything, such as the clients' operations. For lack of
-    /// room, it may then leave out minor fields and the clients' boxes.
+    /// Whether the picture includes details, such as the clients' operations. If room is short,
+    /// such a picture may leave out minor fields and the clients' boxes.
     pub shows_details: bool,
-    /// Every picture that the same page of a lesson shows. The layout makes room for all of them,
-    /// so that no box moves from step to step. Empty in the sandbox.
+    /// The pictures of all the [runs](crate::lesson::LessonFrame::runs_for_layout) that a lesson's
+    /// page is laid out for. The layout makes room for each of them, so that no box moves from step
+    /// to step. Empty in the sandbox.
     pub pictures_of_all_page_steps: Vec<Self>,
-    /// Whether crowds fold, as they do in free play unless the user is picking the messages.
+    /// Whether crowds fold. They do in free play, except during timed autoplay and while the user
+    /// is choosing messages by hand.
     pub folds_crowds: bool,
-    /// Whether steps come so fast that wires would flicker.
+    /// Whether autoplay is running in timed mode. No wires are drawn then, because they would
+    /// flicker.
     pub(super) is_timed_autoplay: bool,
 }
 
@@ -81,7 +97,7 @@ pub enum PictureMode {
     Scripted,
     /// A student chooses among the steps that a task allows.
     Task,
-    /// The user may take any step, as in the sandbox. Messages can then appear in any lane.
+    /// The user may take any step, as in the sandbox. Messages can then appear beside any box.
     FreePlay,
 }
 
@@ -108,7 +124,7 @@ impl ClusterPicture<'_> {
         self.messages.iter().any(|message| !message.has_own_label())
     }
 
-    /// Returns `true` if a crowd has turned some labels into dots.
+    /// Returns `true` if some deliverable messages are drawn as dots because they are in a crowd.
     pub fn has_crowd_drawn_as_dots(&self) -> bool {
         let mut deliverable = self.messages.iter().filter(|message| message.is_deliverable());
         deliverable.any(|message| message.prominence == Prominence::Folded)
@@ -125,7 +141,7 @@ impl ClusterPicture<'_> {
     }
 }
 
-/// The name of a process, which a prompt may offer as a target.
+/// The name of a process, and whether the open prompt offers that process as a target.
 #[derive(Clone, Copy)]
 pub struct NameView {
     /// The process.
@@ -148,19 +164,22 @@ pub struct ProcessBox {
     pub ballot_that_colors_title: Option<Ballot>,
     /// Its variables, with the newest entries of each list.
     pub fields: Vec<VisibleField>,
-    /// The fields that the last step changed, the most important first, or `None` if this process
-    /// didn't act. Of those that the box shows, the first is in reverse video.
+    /// The fields that the last step changed, the most important first. The first of them that fits
+    /// in the box is drawn in reverse video.
+    ///
+    /// It is `None` if the box marks no changes, for example because this process didn't act.
     pub changed_fields: Option<Vec<ProcessField>>,
-    /// The pvalue that has just become chosen, if this acceptor voted for it: its text as written
-    /// in `accepted`, and its command.
+    /// If this acceptor voted for the pvalue that has just become chosen, the text of that pvalue
+    /// (as it is written in `accepted`) and its command.
     pub vote_for_newly_chosen: Option<(String, CommandId)>,
-    /// What it is waiting for or has heard, in alternative wordings, the longest first.
+    /// Alternative wordings of the process's status, such as `waiting for slot 2`, longest first.
     pub status_wordings: Vec<String>,
     /// The replies that a leader is counting.
     pub tally: Option<Tally>,
     /// A passive leader's failure detector, and the virtual time until it expires.
     pub election_countdown: Option<(FailureDetector, Duration)>,
-    /// If it has crashed, the fields on its disk and those that it has lost, including hidden ones.
+    /// If the process has crashed, the fields that are on its disk and the fields that it has lost.
+    /// Both lists may include fields that the view hides.
     pub stored_and_lost_fields: Option<(Vec<ProcessField>, Vec<ProcessField>)>,
 }
 
@@ -171,7 +190,7 @@ pub enum NodeBadge {
     Crashed,
     /// The node's messages are slow.
     Slow,
-    /// The replica has another command in some slot than another replica has (invariant R1).
+    /// The replica has a decision for a slot on which the replicas disagree (invariant R1).
     Conflict,
     /// The leader believes that its ballot is adopted.
     Active,
@@ -207,8 +226,8 @@ pub struct SideView {
     pub processes: Vec<ProcessId>,
     /// Whether it has the most machines. In a tie, only one side counts as the largest.
     pub is_largest: bool,
-    /// Its running acceptors, counted toward the quorums of phase 1 and phase 2. `None` if the
-    /// screen hides quorums.
+    /// How the running acceptors on this side count toward the quorums of phase 1 and phase 2. It
+    /// is `None` if the screen hides quorums.
     pub quorums: Option<[QuorumTally; 2]>,
 }
 
@@ -229,16 +248,18 @@ pub struct MessageView<'a> {
     pub newly_merged_message: Option<&'a Envelope>,
     /// Whether the last step sent this message or a message that is merged into its label.
     pub is_just_sent: bool,
-    /// Whether it moves next.
+    /// Whether it is the next message to be delivered.
     pub is_next: bool,
-    /// Whether the picture is about it.
+    /// Whether it is the subject of the picture.
     pub is_subject_of_picture: bool,
-    /// How it is marked if it is a rejection, unless the screen hides that.
+    /// How it is marked as a rejection. `None` if it isn't a rejection, or if the screen hides
+    /// those marks.
     pub rejection: Option<Rejection>,
     /// The digit key that delivers it.
     pub digit: Option<u8>,
-    /// The row that its label keeps from step to step, among the labels at its anchor. It is an
-    /// index into `LaneColumn::rows_in_filling_order`.
+    /// The row of its label among the labels at the same anchor, or `None` if it has no fixed row.
+    /// The row stays the same from step to step. It is an index into
+    /// `LaneColumn::rows_in_filling_order`.
     pub assigned_row: Option<u8>,
     /// The virtual time until it arrives, in timed mode.
     pub time_to_arrival: Option<Duration>,
@@ -247,30 +268,33 @@ pub struct MessageView<'a> {
 /// How a rejection is marked. `Display` gives the note that follows the message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rejection {
-    /// It rejects this ballot, and carries a higher one that is news to the leader. It is red.
+    /// The reply rejects this ballot, and carries a higher ballot that will preempt the leader. It
+    /// is drawn in red.
     Awaited(Ballot),
-    /// It rejects this ballot, but carries a lower one, because the acceptor has missed or forgotten
-    /// the p1a. It can't preempt the leader, so it is gray.
+    /// The reply rejects this ballot but carries a lower one, because the acceptor has missed or
+    /// forgotten the p1a. It can't preempt the leader, so it is drawn in gray.
     LowerBallot(Ballot),
-    /// It can't preempt the leader: its scout or commander has exited, or the leader already knows
-    /// of a ballot that high. It is gray.
+    /// The reply comes too late to preempt the leader. Either the scout or commander has exited, or
+    /// the leader already knows of a ballot that is at least as high. It is drawn in gray.
     Late,
-    /// It has arrived after its scout or commander exited. It is gray too.
+    /// The reply was delivered after its scout or commander had exited. It is drawn in gray.
     Ignored,
 }
 
 impl Rejection {
-    /// Returns the mark of `envelope`, which is in flight in `world`, or `None` if it rejects
-    /// nothing.
+    /// Returns how to mark `envelope`, which is in flight in `world`, or `None` if it isn't a
+    /// rejection.
     pub(super) fn in_flight(world: &World, envelope: &Envelope) -> Option<Self> {
         let message = &envelope.message;
         let rejected = message.request_ballot().filter(|_| message.is_rejection())?;
         let ProcessId::Leader(id) = envelope.to else {
             return None;
         };
-        // With several open slots, each commander gets a rejection, but only the first one preempts.
+        // Check whether the leader already knows of a higher ballot. If several slots are open,
+        // each commander gets a rejection, but only the first rejection preempts the leader.
         let leader = world.leader_state(id);
-        // A late `adopted` can activate a preempted leader, which has to be preempted again.
+        // Ignore `preempted_by` while the leader is active. A late `adopted` can activate a
+        // preempted leader, which then has to be preempted again.
         let highest_known =
             leader.preempted_by.filter(|_| !leader.active).max(Some(leader.ballot_num));
         let is_old_news = Some(rejected) < highest_known && message.ballot() <= highest_known;
@@ -391,23 +415,26 @@ impl MessageView<'_> {
     }
 }
 
-/// How much a message stands out. Where there is no room for all labels, the earlier variant wins,
-/// and among equals a message with a row and a digit, and then the older one.
+/// How much a message stands out. If there isn't room for all labels, an earlier variant takes
+/// priority. Within a variant, messages that have an assigned row and a digit come first, and then
+/// older messages.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Prominence {
     /// The user has selected it. It is in reverse video.
     Selected,
-    /// It has a colored background, which means "look here", and a heavy wire.
+    /// The picture draws attention to it with a colored background and a heavy wire.
     Highlighted,
-    /// It moves next.
+    /// It is the next message to be delivered.
     Next,
-    /// It is the subject of a milestone in free play, such as the p1b that has won an election. It
-    /// has the colored background in place of the next message, but doesn't take that one's label.
+    /// It is the subject at a [milestone](crate::engine::narration::Milestone) in free play, such
+    /// as the p1b that has won an election. It gets the colored background instead of the next
+    /// message, but the next message's label still has priority for room.
     MilestoneSubject,
-    /// The last step delivered it, and that step is scripted by a lesson or is a milestone, such as
-    /// a decision. The waiting messages make way for it.
+    /// The last step delivered it, and that step is either scripted or a milestone, such as a
+    /// decision. Its label has priority over the labels of waiting messages.
     ImportantDelivery,
-    /// The user has just delivered it. Waiting labels make way, unless that turns one into a dot.
+    /// The user chose it by hand and has just delivered it. Other labels move to make room for its
+    /// label, unless one of them would become a dot.
     DeliveredByUser,
     /// The last step sent, delivered or lost it.
     Recent,
@@ -415,7 +442,8 @@ pub enum Prominence {
     Waiting,
     /// It can't be delivered. It is gray.
     Held,
-    /// It is held or in a crowd, and would distract. It is a dot on a screen of any size.
+    /// It is drawn as a dot on a screen of any size, because its label would distract. This applies
+    /// to messages in a crowd, and to held messages in a task or in free play.
     Folded,
     /// It is part of the label of an older message.
     Merged,
@@ -424,9 +452,9 @@ pub enum Prominence {
 /// How a wire is drawn. Where wires overlap, the earlier variant wins.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Stroke {
-    /// `╏` The trail of the message that has just been delivered.
+    /// `╏` The message that has just been delivered.
     Dashed,
-    /// `┃` A message that the picture points out.
+    /// `┃` A deliverable message that is selected, highlighted or the subject of the picture.
     Heavy,
     /// `│` Any other message that can be delivered.
     Thin,
@@ -439,12 +467,12 @@ pub enum Motion<'a> {
     ArrivingAtReceiver {
         /// The message that the step delivers.
         envelope: &'a Envelope,
-        /// How far it has come from the place at which it waited.
+        /// The fraction of the way from its waiting position to its receiver.
         progress: f32,
     },
     /// The messages that the last step sent are leaving their sender.
     LeavingSender {
-        /// How far they have come toward the places at which they will wait.
+        /// The fraction of the way from the sender to their waiting positions.
         progress: f32,
     },
 }

@@ -1,5 +1,5 @@
-//! Answers single questions about what a screen shows, so that the app needn't build a whole
-//! [`Scene`](super::Scene) to ask one.
+//! Answers individual questions about what a screen shows, so that the app doesn't have to build a
+//! whole [`Scene`](super::Scene) to find out.
 
 use itertools::Itertools;
 
@@ -12,7 +12,7 @@ use crate::engine::sim::{Action, Envelope, Step};
 use crate::lesson::LessonFrame;
 use crate::lesson::format::PagePanel;
 
-/// Returns what takes the middle of the screen.
+/// Returns the content to draw in the middle of the screen.
 pub fn main_content<'a>(input: &SceneInput<'a>) -> MainContent<'a> {
     let frame = match input.screen {
         ScreenKind::Page(frame) => frame,
@@ -58,8 +58,8 @@ fn page_reports_last_step(input: &SceneInput<'_>, frame: &LessonFrame) -> bool {
     let previews_next_step = frame.panels.contains(&PagePanel::Code)
         && input.run.step_number() < frame.first_step_of_page
         && input.next_action.is_some();
-    // While a delivery is animated, `input.run` is one step behind the page. Its last step may
-    // then belong to the previous page.
+    // Report no step while a delivery is animated. `input.run` is then one step behind the page, so
+    // its last step may belong to the previous page.
     frame.narrates_last_step && !previews_next_step && !input.is_animating_delivery()
 }
 
@@ -81,7 +81,7 @@ pub fn just_sent_messages<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
     sent.filter(|envelope| is_displayed(input.view, input.run.world(), envelope)).collect()
 }
 
-/// Returns the messages in flight, sorted by the process next to whose box they are drawn.
+/// Returns the displayed messages in flight, sorted by the process beside whose box each is drawn.
 pub fn messages_by_box<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
     let anchor = |envelope: &&Envelope| {
         let state = MessageState::in_flight(input.run.world(), envelope);

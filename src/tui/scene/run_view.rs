@@ -52,8 +52,10 @@ impl<'a> RunView<'a> {
         self.run.world()
     }
 
-    /// Returns how `envelope` is marked in `step` or, without a step, now that it is in flight.
-    /// Returns `None` if it is no rejection, or if the mark could give away a question's answer.
+    /// Returns how to mark `envelope` as a rejection. Pass the `step` that sent, delivered or lost
+    /// the message, or `None` if the message is in flight now.
+    ///
+    /// Returns `None` if it isn't a rejection, or if the mark could give away a question's answer.
     pub fn rejection(&self, envelope: &Envelope, step: Option<&Step>) -> Option<Rejection> {
         let rejection = match step {
             Some(step) => Rejection::in_step(step, envelope),
@@ -96,8 +98,10 @@ pub fn displayed_messages<'a>(
     envelopes.filter(|envelope| is_displayed(view, run.world(), envelope))
 }
 
-/// Returns `true` if `envelope` is drawn. Lessons hide and crash a process that they don't need.
-/// Messages to such a process would pile up, so they are not drawn.
+/// Returns `true` if `envelope` is drawn.
+///
+/// A lesson may hide and crash a process that it doesn't need. Messages to such a process are not
+/// drawn, because they would pile up.
 pub(super) fn is_displayed(view: &ViewOptions, world: &World, envelope: &Envelope) -> bool {
     view.shows_message(envelope) && (world.is_up(envelope.to) || view.shows_process(envelope.to))
 }

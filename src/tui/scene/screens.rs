@@ -1,5 +1,6 @@
-//! Builds the [`Scene`] of each [`ScreenKind`], and the scenes of exported figures. A scene's
-//! *picture* is the drawn cluster, and its [`Story`] says what the picture points out.
+//! Builds the [`Scene`] for each [`ScreenKind`], and the scenes of exported figures. Each scene has
+//! a [picture](super::picture) of the cluster, and a [`Story`] that determines what the picture
+//! emphasizes.
 
 use itertools::{Itertools, chain};
 
@@ -43,7 +44,8 @@ impl<'a> Scene<'a> {
             ScreenKind::Task { frame, .. } => {
                 Self::interactive(input).with_page_layout(input, frame, TextPlacement::Below)
             }
-            // A plot says nothing about single steps, so its run needn't record them.
+            // A page with a plot doesn't describe individual steps, so its story and narration read
+            // none. Reading a step would force the plotted run to be replayed.
             ScreenKind::Page(frame) if frame.timed_part.is_some() => {
                 let scene = Self {
                     narration: plot_status_lines(input),
@@ -73,8 +75,8 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Returns `scene` as a figure to export. The figure highlights the same message as `scene`,
-    /// but has neither the narration nor the digit keys that deliver messages.
+    /// Returns `scene` as a figure to export. The figure has the same [subject](super::picture) as
+    /// `scene`, but has neither the narration nor the digit keys that deliver messages.
     pub fn figure(scene: &Self) -> Self {
         let input = &SceneInput::new(scene.run_view.run, scene.run_view.view);
         // The figure of an unsolved task may be handed out as a question, so it hides what a
@@ -91,8 +93,8 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Returns the state of `scene`, in `view`, as the figure of an exam question. Nothing is
-    /// highlighted, and rejections and quorums are not marked.
+    /// Returns a figure for an exam question, which shows the state of `scene` with the parts that
+    /// are visible in `view`. Nothing is highlighted, and rejections and quorums are not marked.
     pub fn exam_figure(scene: &Self, view: &'a ViewOptions) -> Self {
         let input = &SceneInput::new(scene.run_view.run, view);
         let run_view = RunView { spoiler: Some(Spoiler::Answer), ..RunView::new(input) };
@@ -104,7 +106,7 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Returns what free play and tasks have in common.
+    /// Returns the parts of a scene that free play and tasks have in common.
     fn interactive(input: &SceneInput<'a>) -> Self {
         let (run, disclosure) = (input.run, Disclosure::of(input));
         let run_view = RunView::new(input);
@@ -112,8 +114,9 @@ impl<'a> Scene<'a> {
             disclosure.shows_progress.then(|| ProgressVerdict::of(run.state(), run.clock()));
         let scene = Self::new(input, run_view, Story::of(input));
         let votes = vote_grid(input).and_then(|grid| match progress {
-            // Dueling leaders repeat the chosen slots too, but the header names the undecided one.
-            // A violation takes the duel's place there.
+            // During a duel, show the undecided slot that the header names, although the leaders
+            // also repeat phase 2 for the chosen slots. If agreement is violated, the header
+            // reports the violation instead of the duel, so keep the usual grid.
             Some(ProgressVerdict::Duel(_, slot))
                 if !matches!(scene.safety, SafetyStatus::AgreementViolated(_)) =>
             {
@@ -158,8 +161,9 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Adds what belongs to the page of `frame`: its panels, the pictures of all its steps, and the
-    /// place of its text. With nothing else on screen, the text is centered.
+    /// Adds the layout of the page of `frame`: its panels, the pictures of all its steps, and the
+    /// placement of its text. If there are no boxes and no panels, the text is centered, unless
+    /// `placement` puts it above.
     fn with_page_layout(
         mut self,
         input: &SceneInput<'a>,
@@ -199,7 +203,8 @@ impl<'a> Scene<'a> {
         self.has_code_panel || self.slot_strip.is_some()
     }
 
-    /// Returns the pseudocode that `step` ran or, without a step, the handler that runs next.
+    /// Returns the pseudocode that `step` ran. If `step` is `None`, returns the pseudocode of the
+    /// handler that runs next.
     fn handler_code(&self, step: Option<&Step>) -> Option<OwnerCode> {
         let view = &self.run_view.view.with_colored_command_names();
         if let Some(step) = step {
@@ -210,8 +215,8 @@ impl<'a> Scene<'a> {
     }
 }
 
-/// Returns the picture for an item of the home menu, with only the messages that the last step
-/// sent to its boxes.
+/// Returns the picture for an item of the home menu. It includes only the messages that the last
+/// step sent to visible processes.
 pub fn home_menu_picture<'a>(input: &SceneInput<'a>) -> ClusterPicture<'a> {
     let story = Story { subject: None, ..Story::of(input).for_figure(false) };
     let mut picture = picture(input, &story);
@@ -256,8 +261,8 @@ fn page_narration_style(frame: &LessonFrame) -> NarrationStyle {
     }
 }
 
-/// Returns `true` if some replica's log is not shown in a box, although the replicas are of
-/// interest.
+/// Returns `true` if the replicas are relevant to the current state, but some replica's log is not
+/// shown in a box.
 fn needs_log_grid(input: &SceneInput<'_>) -> bool {
     let (view, world) = (input.view, input.run.world());
     let has_entries = world

@@ -43,10 +43,12 @@ const MISSED_P1A_NOTE: &str =
 pub struct StatusLine {
     /// What the line is about, which determines its label and style.
     pub topic: StatusLineTopic,
-    /// The text, without its label. It may mention a key, as in `<kbd>Space</kbd>`. The app writes
-    /// the name of that key or, on a phone, of the matching button.
+    /// The text, without its label. It may mention a key, as in `<kbd>Space</kbd>`. The app
+    /// replaces that markup with the name of the key or, on a phone, the name of the matching
+    /// button.
     pub text: String,
-    /// What to show if `text` doesn't fit, if that is better than cutting it off.
+    /// A shorter text to show if `text` doesn't fit. If this is `None`, `text` is truncated
+    /// instead.
     pub shorter_text: Option<String>,
 }
 
@@ -65,7 +67,7 @@ pub enum StatusLineTopic {
     Note,
     /// The text that the run's author has attached to the current step.
     Caption,
-    /// The explanation of an open menu or prompt, or of a stall. It is always shown in full.
+    /// The explanation of an open menu or prompt, or of a stall. It may take extra rows.
     Explanation,
     /// Feedback on the last key press.
     Notice,
@@ -94,7 +96,8 @@ impl StatusLine {
     }
 
     fn of_step(topic: StatusLineTopic, narration: StepNarration) -> Self {
-        // Half of a comparison with correct Paxos may lack the very difference.
+        // If the comparison with correct Paxos doesn't fit, leave it out entirely. Truncating it
+        // could remove the only part that differs.
         Self {
             topic,
             text: narration.to_string(),
@@ -120,7 +123,8 @@ pub(super) fn plot_status_lines(input: &SceneInput<'_>) -> Vec<StatusLine> {
     Vec::from_iter(stall_reason(input).map(|reason| StatusLine::new(Note, reason)))
 }
 
-/// Returns the caption, the narration of `step`, the Next line and a note.
+/// Returns the lines for a task or free play: the caption, the narration of `step`, the "Next:"
+/// line, and any notes or explanation of a stall.
 pub(super) fn interactive_status_lines(
     input: &SceneInput<'_>,
     run_view: &RunView<'_>,

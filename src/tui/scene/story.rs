@@ -1,9 +1,9 @@
-//! The *story* of a screen: what its picture, the drawn cluster, says about the last step and the
-//! next one.
+//! The *story* of a screen determines what its [picture](super::picture) emphasizes about the last
+//! step and the next step.
 //!
-//! This is the only place where pictures differ by the kind of screen. Free play and tasks look
-//! ahead, to the message that moves next. A lesson's page looks back, to the message that its step
-//! delivered.
+//! Most of the differences between the pictures of different screens are decided here.
+//! [Free play](crate::tui::app::Session) and tasks normally highlight the next message to be
+//! delivered. A lesson's page normally highlights what its last step sent.
 
 use itertools::{Itertools, chain};
 
@@ -18,17 +18,19 @@ use crate::engine::timeline::RunTree;
 use crate::lesson::LessonFrame;
 use crate::lesson::format::PagePanel;
 
-/// What a picture points out besides the state of the cluster. The default points out nothing.
+/// What a picture emphasizes, in addition to showing the state of the cluster. The default
+/// emphasizes nothing.
 #[derive(Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Story<'a> {
     /// The step whose changes the boxes mark.
     pub(super) step: Option<&'a Step>,
-    /// In a figure, which has no `step`, the step whose replaced proposals the boxes still mark.
+    /// The step whose replaced proposals the boxes mark. Only exported figures set this, because
+    /// they have no `step` and mark no other changes.
     pub(super) step_for_replaced_proposals: Option<&'a Step>,
     /// The message that the picture is about.
     pub(super) subject: Option<Subject<'a>>,
-    /// The message that moves next.
+    /// The next message to be delivered.
     pub(super) next: Option<&'a Envelope>,
     /// The messages that have just been lost.
     pub(super) lost: Vec<&'a Envelope>,
@@ -40,7 +42,8 @@ pub(super) struct Story<'a> {
     pub(super) is_choosing_messages: bool,
     /// Whether the labels of a crowd fold into dots.
     pub(super) folds_crowds: bool,
-    /// Whether rejections and quorums are marked. They could answer a lesson's question.
+    /// Whether rejections and quorums are marked. The marks could give away the answer to a
+    /// lesson's question.
     pub(super) marks_rejections_and_quorums: bool,
     /// Whether to mark a leader that has been replaced but doesn't know it yet.
     pub(super) marks_outdated_leaders: bool,
@@ -61,7 +64,8 @@ pub(super) enum Subject<'a> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Highlight {
     Subject,
-    /// The subject too, but only where it fits beside the next message.
+    /// The subject at a milestone. Unlike with `Subject`, the label of the next message still has
+    /// priority for room.
     MilestoneSubject,
     Broadcast,
     Next,
@@ -77,7 +81,8 @@ impl<'a> Story<'a> {
     }
 
     fn interactive(input: &SceneInput<'a>, mode: PictureMode) -> Self {
-        // During autoplay in timed mode, steps come so fast that highlighting them would flicker.
+        // Emphasize neither the last step nor the next message during timed autoplay. Steps come so
+        // fast then that the highlights would flicker.
         let step = last_step_if_reported(input).filter(|_| !input.is_timed_autoplay());
         let next = input.next_message().filter(|_| !input.is_timed_autoplay());
         let is_choosing_messages =
@@ -95,7 +100,8 @@ impl<'a> Story<'a> {
             is_broadcast: is_broadcast(input),
             mode,
             is_choosing_messages,
-            // Timed autoplay marks no message as next or just sent, so nearly all labels would fold.
+            // Don't fold during timed autoplay. No message is marked as next or just sent then, so
+            // nearly all labels would fold.
             folds_crowds: !is_choosing_messages && !input.is_timed_autoplay(),
             marks_rejections_and_quorums: true,
             marks_outdated_leaders: match input.screen {
@@ -109,14 +115,14 @@ impl<'a> Story<'a> {
 
     fn page(input: &SceneInput<'a>, frame: &LessonFrame) -> Self {
         let (step, is_question) = (last_step_if_reported(input), frame.is_exercise());
-        // A code panel shows the last step, so the picture must not point at the next one.
+        // While a code panel shows the last step, the picture must not emphasize the next message.
         let shows_code_of_last_step = step.is_some() && frame.panels.contains(&PagePanel::Code);
         let next = input.next_message().filter(|next| {
             is_displayed(input.view, input.run.world(), next)
                 && (!shows_code_of_last_step || input.is_selecting_message())
         });
-        // The reader didn't see a step of `setup`. What it sent must not stand out if Space delivers
-        // some other message.
+        // If the last step isn't reported, as with a page's `setup`, the reader didn't see it. In
+        // that case, don't highlight what it sent if Space delivers some other message.
         let may_mark_broadcast =
             step.is_some() || next.is_none_or(|next| just_sent_messages(input).contains(&next));
         Self {
@@ -138,13 +144,16 @@ impl<'a> Story<'a> {
         }
     }
 
-    /// Returns the story of the leaders' boxes below a plot, which has no last or next step.
+    /// Returns the story for the leaders' boxes below a plot. It has no last step and no next
+    /// message.
     pub(super) fn of_plot() -> Self {
         Self { marks_rejections_and_quorums: true, ..Self::default() }
     }
 
-    /// Returns the story of an exported figure, which has the same subject and labels. Of the last
-    /// step's changes, it marks only a replaced proposal (`B → A`), and not even that in a question.
+    /// Returns the story for an exported figure, which keeps the subject and the merged labels.
+    ///
+    /// The only change from the last step that a figure marks is a replaced proposal (`B → A`). If
+    /// `is_question` is set, the figure doesn't mark that either.
     pub(super) fn for_figure(&self, is_question: bool) -> Self {
         Self {
             step_for_replaced_proposals: self.step.filter(|_| !is_question),
@@ -162,9 +171,12 @@ impl<'a> Story<'a> {
         self.step.and_then(Milestone::of).is_some()
     }
 
-    /// Returns what to highlight. A delivered rejection comes first, unless it is late.
-    /// Otherwise, a page highlights what was just sent, and an interactive screen what moves next.
-    /// At a milestone, free play looks back instead, to the message that brought it about.
+    /// Returns which messages to highlight.
+    ///
+    /// A rejection that has just been delivered has priority, unless it came too late to matter.
+    /// Otherwise, a task or free play highlights the next message, except that free play highlights
+    /// the subject at a [`Milestone`]. A page highlights the subject if it is in flight, then a new
+    /// broadcast, and otherwise the next message.
     pub(super) fn highlight(&self, run: &RunTree) -> Highlight {
         let is_awaited_rejection = |reply| {
             let rejection = run.last_step().and_then(|step| Rejection::in_step(step, reply));
@@ -184,8 +196,9 @@ impl<'a> Story<'a> {
     }
 }
 
-/// Returns the message in flight that the picture points out. A prompt, such as which message to
-/// drop, starts with this message selected, unless the page hides its kind.
+/// Returns the message in flight that the picture emphasizes. A prompt for a message, such as the
+/// prompt for which one to drop, starts with this message selected, unless the page hides messages
+/// of its kind.
 pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
     let story = Story::of(input);
     match (story.highlight(input.run.get_or_replay()), story.subject) {
@@ -195,7 +208,8 @@ pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
     }
 }
 
-/// Returns the message that the last step delivered or, if an acceptor has replied, that reply.
+/// Returns the message that the last step delivered. If an acceptor replied to that message,
+/// returns the reply instead.
 fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
     let is_from_acceptor = |envelope: &Envelope| matches!(envelope.from, ProcessId::Acceptor(_));
     let delivered = shown_delivery(input)?;
@@ -204,7 +218,8 @@ fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
     if is_from_acceptor(delivered) && !input.view.shows_process(delivered.from) {
         return None;
     }
-    // A page that hides p2b still says "A0 rejects", so that reply is drawn for one step.
+    // Draw a rejection for one step even on a page that hides p2b messages, because the narration
+    // still says "A0 rejects".
     let is_drawn = |reply: &&Envelope| {
         reply.message.is_rejection() || is_displayed(input.view, input.run.world(), reply)
     };

@@ -1,4 +1,5 @@
-//! Picks the slot that the header and the vote grid (which acceptor accepted what) are about.
+//! Picks the slots to show in the header and in the vote grid, which is the table of what each
+//! acceptor has accepted.
 
 use itertools::chain;
 
@@ -11,8 +12,8 @@ use crate::engine::wording::join_with_and;
 
 /// Returns the vote grid, or `None` if nobody has voted yet or the screen hides the votes.
 ///
-/// A task's grid shows the task's slot, and the sandbox's grid shows the current slot. That slot
-/// needn't have a vote, as long as another slot does.
+/// In a task, the grid shows the task's slot. In the sandbox, it shows the slot that the cluster is
+/// working on. The grid is shown even if that slot has no votes yet, as long as another slot does.
 pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
     let slot = match input.screen {
         ScreenKind::Page(frame) if frame.task_slot.is_none() => {
@@ -27,8 +28,8 @@ pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
     slot.map_or(Some(grid_with_votes), |slot| RunView::new(input).vote_grid(slot))
 }
 
-/// Returns the grid of the most relevant slot, or `None` if that slot has no votes. There is no
-/// fallback, because another slot would not match the lesson's text.
+/// Returns the grid of the most relevant slot, or `None` if that slot has no votes. It doesn't fall
+/// back to another slot, because that slot would not match the lesson's text.
 fn vote_grid_of_most_relevant_slot(input: &SceneInput<'_>) -> Option<VoteGrid> {
     nonempty_vote_grid(input, slots_by_relevance(input).next()?)
 }
@@ -53,8 +54,10 @@ fn nonempty_vote_grid(input: &SceneInput<'_>, slot: Slot) -> Option<VoteGrid> {
     (is_wanted && !votes.rows.is_empty()).then_some(votes)
 }
 
-/// Returns a headline such as `slot 1: A is chosen`, for the task's slot or else the slot that was
-/// chosen last. Returns `None` if nothing is chosen there, or the view hides that.
+/// Returns a headline such as `slot 1: A is chosen`. It is about the task's slot if there is one,
+/// and otherwise about the slot that was chosen most recently.
+///
+/// Returns `None` if nothing is chosen in that slot, or if the view hides what is chosen.
 pub(super) fn chosen_headline(input: &SceneInput<'_>) -> Option<String> {
     if !input.view.shows_concept(HideableConcept::Chosen) {
         return None;
@@ -72,8 +75,8 @@ pub(super) fn chosen_headline(input: &SceneInput<'_>) -> Option<String> {
     (!names.is_empty()).then(|| format!("slot {slot}: {} {verb} chosen", join_with_and(&names)))
 }
 
-/// Returns the candidates for the vote grid: the slot of the last message, that of the next
-/// message, the newest slot, and the newest slot with a vote.
+/// Returns the slots that the vote grid could show, the most relevant first: the slot of the last
+/// step's message, the slot of the next message, the newest slot, and the newest slot with a vote.
 fn slots_by_relevance(input: &SceneInput<'_>) -> impl Iterator<Item = Slot> {
     let last_message = input.run.get_or_replay().last_action().and_then(Action::envelope);
     let message_slots = chain(last_message, input.next_message()).filter_map(slot_of);
@@ -91,7 +94,7 @@ fn current_slot(input: &SceneInput<'_>) -> Option<Slot> {
     if let Some(slot) = input.next_message().and_then(slot_of) {
         return Some(slot);
     }
-    // A request has no slot yet. Its replica will propose it for `slot_in`.
+    // A client's request has no slot yet, so use `slot_in`, for which the replica will propose it.
     let world = input.run.world();
     world.deliverable_messages().find_map(|envelope| match (envelope.message.kind(), envelope.to) {
         (MessageKind::Request, ProcessId::Replica(id)) => Some(world.replica(id)?.state.slot_in),

@@ -1,5 +1,5 @@
-//! Decides which messages of a [`ClusterPicture`] get a wire (a line from the sender to the
-//! receiver) or a tag (a word after the label, such as "next").
+//! Decides which messages of a [`ClusterPicture`] get a wire or a tag. The
+//! [`picture`](super::picture) module defines both terms.
 
 use super::picture::{ClusterPicture, MessageState, MessageView, NodeBadge, Prominence, Stroke};
 
@@ -13,7 +13,7 @@ impl ClusterPicture<'_> {
             message.is_subject_of_picture || message.prominence <= Prominence::Highlighted;
         match message.state {
             MessageState::JustDelivered => Some(Stroke::Dashed),
-            // A solid line from a crashed sender would make it look alive.
+            // Draw no wire from a crashed sender, because a solid line would make it look alive.
             MessageState::Deliverable if self.is_sender_down(message) => None,
             MessageState::Deliverable if is_pointed_out => Some(Stroke::Heavy),
             MessageState::Deliverable => Some(Stroke::Thin),
@@ -24,13 +24,15 @@ impl ClusterPicture<'_> {
     /// Returns the words that follow the label of `message`, if any.
     pub fn tag(&self, message: &MessageView<'_>) -> Option<&'static str> {
         let tags_next_message = self.shows_digits && !self.has_selection;
-        // With several messages, "in flight" on one would suggest that the others are not.
+        // Use "in flight" only if a single message is in flight. With several, a tag on one of them
+        // would suggest that the others are not in flight.
         let is_only_message_in_flight =
             || self.messages.iter().filter(|message| message.is_in_flight()).count() == 1;
         let is_highlighted_by_page =
             !self.mode.is_interactive() && message.prominence == Prominence::Highlighted;
         match message.state {
-            // "rejects 0.1 delivered" would sound like both a failure and a success.
+            // A rejection gets no tag, because "rejects 0.1 delivered" would sound like both a
+            // failure and a success.
             MessageState::JustDelivered if !message.is_rejection() => Some("delivered"),
             MessageState::Deliverable if message.is_next && tags_next_message => Some("next"),
             MessageState::Deliverable if is_highlighted_by_page && is_only_message_in_flight() => {
