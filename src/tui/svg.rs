@@ -24,7 +24,8 @@ const MARGIN: u32 = 10;
 #[derive(Clone, Copy, Debug)]
 pub struct SvgTheme {
     foreground: &'static str,
-    /// Color of dimmed text. Opacity would leave darker spots where borders overlap.
+    /// Color of dimmed text. Dimming doesn't use opacity, which would leave darker spots where
+    /// borders overlap.
     dim: &'static str,
     background: &'static str,
 }
@@ -204,8 +205,10 @@ fn path_data(mut segments: Vec<BorderSegment>) -> String {
     path
 }
 
-/// Returns the path of `arrow`, which stops just short of the symbol that it points at. The arrow
-/// of a lost message is dashed and has no head. It curves around any of `all` that it would cover.
+/// Returns the SVG element for `arrow`, which stops just short of the symbol that it points at.
+///
+/// The arrow of a lost message is dashed and has no head. If a straight line would cover another
+/// arrow in `all`, the arrow is curved instead.
 fn arrow_element(arrow: Arrow, all: &[Arrow], theme: SvgTheme) -> String {
     const GAP: f32 = 4.0;
     const BEND: usize = 13;
@@ -265,7 +268,8 @@ fn rect_element(SpanBounds { left, top, width }: SpanBounds, color: &str) -> Str
     )
 }
 
-/// Returns the text of `cells`, stretched to their width in any font, or nothing if they are blank.
+/// Returns a `<text>` element for `cells`, or an empty string if they are blank. The text is
+/// stretched to the width of the cells, so that it lines up in any font.
 fn text_element(cells: &[Cell], area: SpanBounds, color: &str) -> String {
     let text: String = cells.iter().map(Cell::symbol).collect();
     let trimmed = text.trim();
@@ -282,7 +286,7 @@ fn text_element(cells: &[Cell], area: SpanBounds, color: &str) -> String {
     let italic = if is_italic { " font-style=\"italic\"" } else { "" };
     let is_underlined = cells[0].modifier.contains(Modifier::UNDERLINED);
     let underline = if is_underlined { " text-decoration=\"underline\"" } else { "" };
-    // Some viewers collapse consecutive spaces.
+    // Use no-break spaces, because some viewers collapse consecutive ordinary spaces.
     let content = escape_xml(trimmed).replace(' ', "\u{a0}");
     format!(
         "<text x=\"{x}\" y=\"{y}\" fill=\"{color}\"{bold}{italic}{underline} textLength=\"{length}\" \

@@ -7,7 +7,8 @@
 //! └────────────────────────────────────────────────────────┘
 //! ```
 //!
-//! A phone has no room for the column of values. There, values follow their line of code.
+//! If there is no room for the column of values, as on a phone, the values go below their line of
+//! code.
 
 use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
@@ -22,13 +23,13 @@ use super::theme::{BOLD, DIM, HEALTHY, PLAIN};
 use crate::engine::narration::pseudocode::{ExecutedLine, LineStatus, OwnerCode};
 
 const BORDER_ROWS: u16 = 2;
-/// The border and a blank, at the left of each row.
+/// The width of the border and the space at the left of each row.
 const LEFT_MARGIN: u16 = 2;
 const MIN_VALUE_COLUMN_WIDTH: u16 = 18;
-/// Precedes values that are below their line of code.
+/// The indentation of values that are drawn below their line of code.
 const VALUE_INDENT: &str = "     ";
 
-/// Some handlers, laid out for a given width.
+/// The pseudocode of one or more message handlers, laid out for a given width.
 pub(super) struct CodePanel {
     frame: Block<'static>,
     /// Each row, and whether it belongs to a line that ran.
@@ -97,7 +98,8 @@ impl Widget for CodePanel {
     }
 }
 
-/// Returns `line` and its values in `width` columns. No line of code is wider than `code_width`.
+/// Returns the rows that show `line` and its values in `width` columns. `code_width` is the width
+/// of the panel's longest line of code, which determines where the column of values starts.
 fn rows_of(line: &ExecutedLine, code_width: u16, width: u16) -> Vec<Line<'static>> {
     let code = code_rows(line, width);
     let room_after = |indent| width.saturating_sub(indent + display_width(VALUE_SEPARATOR));

@@ -11,7 +11,7 @@ use super::{cluster, main_content};
 use crate::tui::app::App;
 use crate::tui::scene::{MainContent, Scene};
 
-/// The size of a figure with a plot or a lesson's panels, which have no natural size.
+/// The size of a figure that has a plot or a lesson's panels, because those have no natural size.
 const DEFAULT_FIGURE_SIZE: (u16, u16) = (80, 18);
 
 /// Renders the whole screen at the given size, in columns and rows.
@@ -28,8 +28,8 @@ pub fn render_cluster(scene: &Scene<'_>, display: DisplayOptions, size: (u16, u1
     apply_display_and_crop(display, buf)
 }
 
-/// Renders the cluster as large as its contents, but at most `max_width` columns wide. A cluster
-/// whose boxes don't fit in that width is drawn as tables.
+/// Renders the cluster at the size that its contents need, but at most `max_width` columns wide. If
+/// the boxes don't fit in that width, the cluster is drawn as tables.
 pub fn render_cluster_to_fit(scene: &Scene<'_>, display: DisplayOptions, max_width: u16) -> Buffer {
     if scene.has_code_or_log_panel() || !matches!(scene.main_content, MainContent::Cluster) {
         let (width, height) = DEFAULT_FIGURE_SIZE;

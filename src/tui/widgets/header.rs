@@ -1,4 +1,6 @@
-//! Draws the top line of the screen, in free play and in a lesson, where it is a colored bar:
+//! Draws the top line of the screen. The first example is from
+//! [free play](crate::tui::app::Session), and the second is from a lesson, where the line is a
+//! colored bar:
 //!
 //! ```text
 //! Sandbox            step 32   slot 1: A is chosen  ✓ safe  ✓ can decide
@@ -26,9 +28,10 @@ use crate::tui::app::App;
 use crate::tui::scene::{RunView, Scene, TextPlacement};
 
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
-/// Fits the short wording of any verdict on progress, such as "stuck" without the reason.
+/// The columns that are reserved for the verdict on progress. They are enough for the short wording
+/// of any verdict, such as "stuck" without the reason.
 const MIN_PROGRESS_WIDTH: u16 = 14;
-/// A title that has to be cut to less than this is left out.
+/// The minimum width for the title. With fewer columns available, the title is left out.
 const MIN_TITLE_WIDTH: u16 = 7;
 
 pub(super) fn draw(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
@@ -139,7 +142,7 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
         room = room.checked_sub(part.width())?;
         Some(part)
     };
-    // The most important part claims its room first.
+    // Allocate room to the parts in order of importance.
     let position = claim_room(Line::from(with_leading_gap(&heading.position)));
     let warnings = claim_room(cut_out_of_bar(warning_spans(app, &scene.run_view)));
     let earlier_work = claim_room(Line::from(with_leading_gap(heading.earlier_work)));
@@ -152,7 +155,8 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
 
 /// Gives `warnings` the terminal's own background, because red is unreadable on the title bar.
 fn cut_out_of_bar(mut warnings: Vec<Span<'static>>) -> Line<'static> {
-    // Of the two blanks before the first warning, one moves to the end.
+    // The first warning starts with two spaces. Move one to the end, so that the warnings have a
+    // space on each side.
     if let Some(first) = warnings.first_mut() {
         first.content.to_mut().remove(0);
         warnings.push(Span::raw(" "));

@@ -29,7 +29,7 @@ pub(super) const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
 /// The width to which the names of keys are padded.
 const KEY_WIDTH: usize = "Space".len();
 
-/// The keys that are enough for a first session. They stand out.
+/// The keys that a beginner needs. The help page highlights them.
 const ESSENTIAL_KEYS: [&str; 8] = ["Space", "1-9", "←", "c", "r", "p", "f", "q"];
 
 const KEYS_FOOTER: [&str; 2] = [
@@ -59,7 +59,7 @@ const COMMAND_LINE_EXAMPLES: &[(&str, &str)] = &[
 const COMMAND_LINE_FOOTER: &str =
     "Type these on the command line (:). `paxoscope help formats` has more.";
 
-/// Returns the names of keys as they are drawn.
+/// A function that converts the names of keys to the form in which they are drawn.
 type SpellKeys<'a> = &'a dyn Fn(&str) -> String;
 
 pub(super) fn draw(
@@ -108,8 +108,8 @@ pub(super) fn lines(page: HelpPage) -> Vec<Line<'static>> {
     entries.iter().map(|(term, meaning)| Line::from(format!("{term}: {meaning}"))).collect()
 }
 
-/// Returns the key `name` in words. A screen reader skips most punctuation, and says `H` as it says
-/// `h`.
+/// Returns the key `name` in words, because a screen reader skips most punctuation and pronounces
+/// `H` and `h` alike.
 pub(super) fn spell_out_key(name: &str) -> String {
     let words = match name {
         "?" => "question mark",
@@ -155,7 +155,8 @@ fn draw_keys(spell: SpellKeys<'_>, area: Rect, buf: &mut Buffer) {
     }
 }
 
-/// Returns the groups of lines in the three columns of keys, each `width` columns wide.
+/// Returns the contents of the three columns of keys, each `width` cells wide. A column is a list
+/// of groups, and a group is a heading followed by one line per key.
 fn key_columns(spell: SpellKeys<'_>, width: u16) -> [Vec<Vec<Line<'static>>>; 3] {
     let mut columns: [Vec<_>; 3] = Default::default();
     let sections = key_help_rows().chunk_by(|(_, binding)| column_and_heading(binding.group));

@@ -3,9 +3,10 @@
 //! The narration puts a *mark*, an invisible character, on either side of each command's name. The
 //! marks distinguish the command `A` from the word "A", and select the command's color.
 //!
-//! Marked commands are colored, and so is a whole word that is a ballot (`0.1`) or a leader (`L1`).
-//! A word consists of letters, digits, `_`, `#`, and dots that precede a digit. The numbers in
-//! `section 4.1` and `1.5 s` are not ballots. Nor is the quoted value `“1.1”`.
+//! This module colors the marked commands, and each whole word that is a ballot (`0.1`) or a leader
+//! (`L1`). A word consists of letters, digits, `_`, `#`, and dots that precede a digit. The numbers
+//! in `section 4.1` and `1.5 s` are not treated as ballots, and neither is the quoted value
+//! `“1.1”`.
 
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
@@ -17,12 +18,12 @@ use crate::engine::protocol::{Ballot, LeaderId};
 use crate::engine::sim::{Envelope, Notation};
 use crate::tui::scene::picture::Rejection;
 
-/// The words that make the number after them a reference.
+/// A number that follows one of these words is a reference, not a ballot.
 const REFERENCE_WORDS: [&str; 11] = [
     "chapter", "exercise", "lab", "step", "table", "fig.", "section", "sections", "figure",
     "figures", "§",
 ];
-/// The words that make the number before them a quantity.
+/// A number that is followed by one of these words is a quantity, not a ballot.
 const UNITS: [&str; 10] = ["s", "ms", "sec", "seconds", "minutes", "hours", "MB", "GB", "per", "%"];
 
 /// Colors the marked commands, ballots and leaders in `text`. The rest gets `style`.
@@ -49,7 +50,8 @@ fn highlight(text: &str, style: Style, command_style: CommandStyle) -> Line<'sta
     }))
 }
 
-/// Returns `true` if the number between `before` and `after` is no ballot, as in "section 4.1".
+/// Returns `true` if the number between `before` and `after` is a reference or a quantity, as in
+/// "section 4.1" or "1.5 s".
 fn is_reference_or_quantity(before: &str, after: &str) -> bool {
     let previous =
         before.split_whitespace().next_back().unwrap_or_default().trim_start_matches('(');
@@ -89,8 +91,8 @@ pub(super) const fn rejection_style(rejection: Rejection) -> Style {
     if rejection.can_preempt() { theme::FAULT } else { theme::GRAY_REJECTION }
 }
 
-/// Returns the style of the arrow or dot of `envelope`: that of its `rejection`, and otherwise the
-/// color of the ballot that it carries.
+/// Returns the style of the arrow or dot of `envelope`. A rejection gets its [`rejection_style`],
+/// and any other message gets the color of its ballot, if it has one.
 pub(super) fn message_style(envelope: &Envelope, rejection: Option<Rejection>) -> Style {
     match (rejection, envelope.message.ballot()) {
         (Some(rejection), _) => rejection_style(rejection),

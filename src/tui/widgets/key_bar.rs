@@ -1,5 +1,6 @@
 //! Draws the *key bar*, the bottom row of the screen. Each `[key] label` in it is a *hint*. While
-//! the user types, an input field takes the left of the row, unless it is in a popup.
+//! the user types, the input field takes the left part of the row, unless the field is drawn in a
+//! popup.
 //!
 //! ```text
 //! [Space] step  [←] back  [f] faults         [?] help  [q] home
@@ -21,7 +22,8 @@ use crate::tui::app::{
 /// The usual number of columns between two hints.
 const USUAL_GAP: u16 = 2;
 const MAX_GAP: u16 = 3;
-/// In a narrower row, hints may be a single column apart.
+/// The minimum width of a row whose hints stay [`USUAL_GAP`] apart. In a narrower row, they may be
+/// a single column apart.
 const MIN_WIDTH_FOR_USUAL_GAP: u16 = 98;
 
 pub(super) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
@@ -73,7 +75,8 @@ const fn is_always_shown(hint: &KeyHint) -> bool {
 /// Splits `row` into a free area and, at its right end, the area for `hints`.
 fn split_off_hint_area(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
     let width = total_hints_width(hints, USUAL_GAP);
-    // Beside an input field, "[Esc] cancel" may fill the row. A gap would cut off its last letter.
+    // Leave no gap if the hints fill the whole row, as "[Esc] cancel" may beside an input field.
+    // The gap would cut off the last letter.
     let has_gap = 0 < width && width < row.width;
     Layout::horizontal([Constraint::Fill(1), Constraint::Length(width)])
         .spacing(u16::from(has_gap))

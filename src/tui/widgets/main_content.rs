@@ -28,14 +28,15 @@ use super::{ClickAreas, cluster};
 use crate::lesson::TimedPart;
 use crate::tui::scene::{MainContent, Scene};
 
-/// Even shorter code gets this many rows if they are free, so that the boxes above it stay put.
+/// The number of rows that are reserved for the code panel if they are free. Shorter code gets them
+/// too, so that the boxes above it don't move from step to step.
 const RESERVED_CODE_ROWS: u16 = 12;
 /// The rows that are kept for the messages between the boxes. The code takes them only if its first
 /// handler would not fit otherwise.
 const RESERVED_MESSAGE_ROWS: u16 = 2;
 const MAX_PANEL_WIDTH: u16 = 90;
 
-/// The panels that a page draws with the cluster, as far as they fit in an area.
+/// The code and log panels that a page draws with the cluster, laid out for a given area.
 pub(super) struct CodeAndLogPanels {
     log: Vec<Line<'static>>,
     code: Option<CodePanel>,
@@ -46,8 +47,8 @@ pub(super) struct CodeAndLogPanels {
 }
 
 impl CodeAndLogPanels {
-    /// The log gets its rows first, then the boxes and the first handler, and then further
-    /// handlers.
+    /// Lays out the panels in `area`. The log gets its rows first, then the boxes and the first
+    /// handler, and then any further handlers.
     pub(super) fn new(scene: &Scene<'_>, area: Rect) -> Self {
         let width = area.width.saturating_sub(2).min(MAX_PANEL_WIDTH);
         let free_rows = rows_left_by_boxes(scene, area);
@@ -73,7 +74,8 @@ impl CodeAndLogPanels {
         }
     }
 
-    /// Returns the rows that the panels need together with a cluster that fits in `size`.
+    /// Returns the total height of the panels and the cluster, given that the cluster must fit in
+    /// `size`.
     pub(super) fn height_with_boxes(scene: &Scene<'_>, size: Size) -> u16 {
         let box_rows = size.height - rows_left_by_boxes(scene, size.into()).unwrap_or(0);
         let tightest = Self::new(scene, Rect::new(0, 0, size.width, box_rows));
@@ -82,7 +84,7 @@ impl CodeAndLogPanels {
     }
 }
 
-/// Returns the rows of `area` that the boxes can do without, or `None` if the boxes don't fit.
+/// Returns the number of rows in `area` that the boxes don't need, or `None` if they don't fit.
 pub(super) fn rows_left_by_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
     let picture = &scene.picture;
     if picture.nodes.is_empty() || !matches!(scene.main_content, MainContent::Cluster) {
@@ -136,7 +138,8 @@ pub(super) fn draw_without_code_or_log(
 const MIN_GRID_WIDTH: u16 = 25;
 const WIDTH_PER_EXTRA_ACCEPTOR: u16 = 3;
 
-/// Draws the cluster, and the grids that have room. If only one grid fits, it is the vote grid.
+/// Draws the cluster, and the log and vote grids if there is room. If only one grid fits, the vote
+/// grid has priority.
 pub(super) fn draw_with_grids(
     scene: &Scene<'_>,
     area: Rect,
@@ -176,7 +179,7 @@ fn draw_votes_or_metrics(scene: &Scene<'_>, area: Rect, gap: u16, buf: &mut Buff
 
 /// The height of the leaders' boxes below a plot. It fits two fields and the election countdown.
 const LEADER_ROWS: u16 = 5;
-/// In a shorter area, the leaders' boxes are left out.
+/// The minimum height at which the leaders' boxes are drawn below a plot.
 const MIN_HEIGHT_FOR_LEADERS: u16 = 13;
 const MAX_PLOT_ROWS: u16 = 18;
 

@@ -21,14 +21,15 @@ pub(super) fn markdown_rows(markdown: &str, width: u16, gap: u16) -> Vec<Line<'s
     Itertools::intersperse(paragraphs, vec![Line::default(); gap.into()]).concat()
 }
 
-/// Returns, for each of the [`markdown_rows`] with no gap, whether it is part of a block of code.
+/// Returns one flag for each row that [`markdown_rows`] produces with a `gap` of 0. A flag is
+/// `true` if its row is part of a code block.
 pub(super) fn are_rows_code(markdown: &str, width: u16) -> Vec<bool> {
     let flags =
         |paragraph: Paragraph| vec![paragraph.is_code; paragraph_rows(&paragraph, width).len()];
     parse_markdown(markdown).into_iter().flat_map(flags).collect()
 }
 
-/// Like [`markdown_rows`] with a gap of one row, but with none before the items of a list.
+/// Like [`markdown_rows`] with a `gap` of 1, except that no blank row precedes a list item.
 pub(super) fn markdown_rows_with_tight_lists(markdown: &str, width: u16) -> Vec<Line<'static>> {
     let mut rows = Vec::new();
     for paragraph in parse_markdown(markdown) {

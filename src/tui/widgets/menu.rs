@@ -31,11 +31,13 @@ use crate::tui::app::{
 
 /// The width of a popup's contents, unless a row or the title needs more.
 const POPUP_WIDTH: u16 = 74;
-/// Keeps each option's value near its label.
+/// The width of the list of options. It is narrower than the popup, so that each value is near its
+/// label.
 const OPTIONS_WIDTH: u16 = 48;
-/// A popup leaves this many rows of the picture in sight, even if its list then has to scroll.
+/// The number of rows that a popup always leaves uncovered, even if its list then has to scroll.
 const MIN_ROWS_AROUND_POPUP: u16 = 4;
-/// A rule, and three rows of explanation. Most fit, so the list keeps its height while browsing.
+/// The minimum height of the footer in the options and the fault menu: a horizontal line and three
+/// rows of text. Most explanations fit, so the popup keeps its height as the selection moves.
 const EXPLANATION_ROWS: u16 = 4;
 /// The fault menu has this many groups in each of its columns, so that it needn't scroll.
 const FAULT_GROUPS_PER_COLUMN: usize = 2;
@@ -76,7 +78,8 @@ pub(super) fn draw_popup(app: &App, backdrop: Rect, buf: &mut Buffer, clicks: &m
     let area = backdrop.centered(Max(size.width), Max(size.height.min(max_height)));
 
     let contents = popup::draw_frame(&list.title, area, backdrop, buf, clicks);
-    // Closing the options would discard their changes, which a stray click must not do.
+    // A click outside the popup closes it, except for the options. Closing the options discards the
+    // user's changes, which must not happen because of a stray click.
     if !matches!(overlay, Overlay::Options(_)) {
         clicks
             .extend(popup::areas_around(area, backdrop).map(|area| (area, ClickTarget::Backdrop)));
@@ -95,7 +98,8 @@ pub(super) fn draw_popup(app: &App, backdrop: Rect, buf: &mut Buffer, clicks: &m
     draw_lines(footer, footer_area, buf);
 }
 
-/// Returns a rule, the open menu's explanation and the notice. Without those two, it is empty.
+/// Returns the rows of a popup's footer: a horizontal line, the open menu's explanation, and the
+/// notice. Returns no rows if there is neither an explanation nor a notice.
 fn footer_rows(app: &App) -> Vec<Line<'static>> {
     let mut rows = Vec::new();
     for line in app.status_lines(None) {
@@ -118,8 +122,8 @@ fn unfiltered_size(picker: &Picker) -> Size {
     Size::new(width.max(POPUP_WIDTH), u16::try_from(height).unwrap_or(u16::MAX))
 }
 
-/// Draws the selected entry's details at the right of `area`, if `overlay` is a picker that has
-/// any. Returns the room that is left for the list.
+/// If `overlay` is a picker whose entries have details, draws the selected entry's details at the
+/// right of `area`. Returns the area that is left for the list.
 fn draw_details(overlay: &Overlay, area: Rect, buf: &mut Buffer) -> Rect {
     let Overlay::Picker(picker) = overlay else {
         return area;
@@ -240,11 +244,11 @@ struct GroupedList {
 }
 
 struct ListRow {
-    /// The heading above the row, unless the previous row has the same one.
+    /// The heading of the row's group. It is drawn above the first row of the group.
     group: String,
     label: String,
     value: String,
-    /// Whether `value` stands between `◂` and `▸`, which change it.
+    /// Whether `value` is drawn between `◂` and `▸`, which the user can click to change it.
     has_arrows: bool,
     style: Style,
     click_target: ClickTarget,
@@ -266,7 +270,8 @@ impl GroupedList {
         self.draw_columns(body, buf, clicks);
     }
 
-    /// Writes `1 of 36` at the end of `title_row`, if the list has more than `visible_rows`.
+    /// Draws a position such as `1 of 36` at the end of `title_row`, if the list is taller than
+    /// `visible_rows`.
     fn draw_position(&self, visible_rows: u16, title_row: Rect, buf: &mut Buffer) {
         if self.height() > visible_rows {
             let position = format!(" {} of {} ", self.selected + 1, self.rows.len());
@@ -351,14 +356,15 @@ fn draw_row(
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
-    // A browser extension that recolors the page can erase reverse video, but not a marker.
+    // Mark the selected row with `▸` as well as reverse video, because a browser extension that
+    // recolors the page can erase reverse video.
     let (marker, style) = if is_selected { ('▸', SELECTED) } else { (' ', row.style) };
     let value_width = if row.value.is_empty() { 0 } else { display_width(&row.value) + 1 };
     let label = truncate(&row.label, area.width.saturating_sub(value_width + 1));
     Line::styled(format!("{marker}{label}"), style).render(area, buf);
     Line::from(row.value.as_str()).right_aligned().render(area, buf);
     if row.has_arrows {
-        // One cell is hard to hit, so each arrow's target includes the blanks beside it.
+        // One cell is hard to click, so each arrow's target includes the cell on either side.
         let arrow_at = |x: u16| Rect { x: x.saturating_sub(1), width: 3, ..area };
         let start_of_value = area.right().saturating_sub(display_width(&row.value));
         clicks.push((arrow_at(start_of_value), ClickTarget::Key(Key::Left)));
@@ -371,7 +377,7 @@ fn fault_menu_list(menu: &FaultMenu, device: InputDevice) -> GroupedList {
     let rows = menu.rows().iter().map(|(binding, why_disabled)| ListRow {
         group: match device {
             InputDevice::Keyboard => binding.group.to_string(),
-            // Headings would push the last rows off a phone's screen.
+            // Leave out the headings, which would push the last rows off a phone's screen.
             InputDevice::Touch => String::new(),
         },
         label: match device {

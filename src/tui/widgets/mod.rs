@@ -48,18 +48,18 @@ const MAX_MENU_WIDTH: u16 = 120;
 /// The clickable areas of a screen. Where they overlap, the first one takes precedence.
 pub type ClickAreas = Vec<(Rect, ClickTarget)>;
 
-/// What is known only after a redraw: where the user can click, and what did not fit.
+/// The results of a redraw: where the user can click, and what did not fit.
 pub struct RenderState {
     /// The clickable areas.
     pub clicks: ClickAreas,
     panel_fit: PanelFit,
-    /// The scroll position of the panel, clamped to its lines.
+    /// The scroll position of the panel, limited to the range that its contents allow.
     panel_scroll: isize,
     /// Whether a lesson's text was drawn, and none of it was cut off.
     shows_whole_text: bool,
     /// Whether a lesson's code or log panel was cut off, or left no room for the cluster.
     is_code_or_log_cut_off: bool,
-    /// Whether the notice (the feedback to a key press) has more rows to scroll to.
+    /// Whether the notice has more rows than fit, so that the user can scroll it.
     is_notice_cut_off: bool,
 }
 
@@ -75,8 +75,8 @@ impl RenderState {
         }
     }
 
-    /// Tells `app` how the panel and the notice fit, which it needs for scrolling, and returns the
-    /// clickable areas.
+    /// Tells `app` how much of the panel and the notice fit on screen, so that it can scroll them.
+    /// Returns the clickable areas.
     pub fn report_fit_and_take_clicks(self, app: &mut App) -> ClickAreas {
         app.set_panel_fit_and_scroll(self.panel_fit, self.panel_scroll);
         app.set_notice_cut_off(self.is_notice_cut_off);
@@ -84,12 +84,12 @@ impl RenderState {
     }
 }
 
-/// Where an overlay is drawn.
+/// Where an [`Overlay`] is drawn.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum OverlayPlace {
     FullScreen,
     Popup,
-    /// In the narration and the key bar, because the user has to see the picture.
+    /// In the rows of the narration and the key bar, so that the cluster stays visible.
     BelowPicture,
 }
 
@@ -112,8 +112,8 @@ impl OverlayPlace {
     }
 }
 
-/// Returns `true` if `area` is below [`MIN_SCREEN_SIZE`], so that [`draw`] only asks the user to
-/// enlarge the window.
+/// Returns `true` if `area` is smaller than [`MIN_SCREEN_SIZE`]. In that case, [`draw`] only asks
+/// the user to enlarge the window.
 pub const fn is_too_small(area: Rect) -> bool {
     let (columns, rows) = MIN_SCREEN_SIZE;
     area.width < columns || area.height < rows

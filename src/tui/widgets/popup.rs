@@ -1,4 +1,5 @@
-//! Draws the frame of a *popup*: a box over the screen, which is dimmed but doesn't move.
+//! Draws the border and the backdrop of a *popup*, a window on top of the screen. The screen behind
+//! a popup is dimmed, but keeps its layout.
 //!
 //! ```text
 //! ╭ Replica R0 ─────────╮╭ Replica R1 ─────────╮
@@ -18,7 +19,7 @@ use super::ClickAreas;
 use super::theme::{DIM, TITLE_BAR};
 use crate::engine::wording::truncate;
 
-/// The border, and a blank column inside it.
+/// The margin around a popup's contents: the border, and one blank column on each side.
 const FRAME: Margin = Margin::new(2, 1);
 
 /// Returns the size of a popup whose contents have `size`.
@@ -29,8 +30,8 @@ pub(super) const fn size_around(size: Size) -> Size {
     )
 }
 
-/// Dims `backdrop`, removes its `clicks`, and draws an empty popup in `area` of it. Returns the
-/// room for the contents.
+/// Dims `backdrop`, removes the clickable areas that overlap it from `clicks`, and draws an empty
+/// popup in `area`. Returns the area for the popup's contents.
 pub(super) fn draw_frame(
     title: &str,
     area: Rect,

@@ -1,13 +1,13 @@
-//! Draws the narration below the cluster, and decides which lines get the few rows that it has.
+//! Draws the narration below the cluster, and divides the few available rows among its lines.
 //!
 //! ```text
 //! Last: A0 accepts ⟨0.0, 2, B⟩.
 //! Next: L0 receives p2b(0.0, 2) from A0.               [Tab] panels     the corner hint
 //! ```
 //!
-//! A *notice* is the feedback to a key press. Notices, an author's captions, explanations (of a
-//! prompt or a stall) and safety violations are *urgent*: they may take more rows than the narration
-//! usually has.
+//! Some lines are *urgent*, which means that they may take more rows than the narration usually
+//! has. These are [notices](StatusLineTopic::Notice), an author's captions, safety violations, and
+//! the explanations of a prompt or a stall.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect, Size};
@@ -51,7 +51,8 @@ impl Narration {
     /// Fits the lines into `usual_height` rows at the bottom of `area`. Urgent lines may take more.
     pub(super) fn new(app: &App, scene: &Scene<'_>, area: Size, usual_height: u16) -> Self {
         let wrap = |line| WrappedStatusLine::new(scene, line, area.width.saturating_sub(2));
-        // A popup has its explanation and the notice inside, so that nothing moves behind it.
+        // While a popup is open, show only the scene's own lines. The popup displays its
+        // explanation and the notice itself, so that nothing behind it moves.
         let mut lines = if OverlayPlace::of(app) == Some(OverlayPlace::Popup) {
             app.narration_of(scene)
         } else {
@@ -98,8 +99,11 @@ pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
 /// Returns the number of rows allocated to each line.
 ///
 /// Urgent lines get their rows first, and may exceed `usual_height`. Each remaining line then gets
-/// one row, in order of importance, and long lines share the rest. A notice disappears at the next
-/// key press, so it may take two thirds of `available_height`.
+/// one row, in order of importance. Any rows that are left go to the lines that need more, in the
+/// same order.
+///
+/// A notice may take up to two thirds of `available_height`, because it disappears at the next key
+/// press.
 fn allocate_status_rows(
     lines: &[WrappedStatusLine],
     usual_height: u16,
@@ -203,8 +207,8 @@ pub(super) fn style_status_text(topic: StatusLineTopic, text: &str) -> Line<'sta
     }
 }
 
-/// Returns as many whole sentences of `text` as fit in `width`, followed by `…`. Truncates the first
-/// sentence if none fits.
+/// Returns as many whole sentences of `text` as fit in `width`, followed by `…`. If not even the
+/// first sentence fits, truncates that sentence.
 fn truncate_at_sentence_end(text: &str, width: u16) -> String {
     let prefixes = text.match_indices(". ").map(|(end, _)| format!("{} …", &text[..=end]));
     let longest = prefixes.take_while(|prefix| display_width(prefix) <= width).last();

@@ -36,7 +36,8 @@ pub(super) fn display_width(text: &str) -> u16 {
     u16::try_from(text.width()).unwrap_or(u16::MAX)
 }
 
-/// Returns the first of `candidates` that fits in `width` columns, or else the last, truncated.
+/// Returns the first of `candidates` that fits in `width` columns. If none fits, returns the last
+/// candidate, truncated.
 pub(super) fn first_fitting_text(
     candidates: impl IntoIterator<Item = String>,
     width: u16,
@@ -78,14 +79,14 @@ pub(super) fn tab_areas<T: Display>(tabs: &[T], gap: u16, row: Rect) -> impl Ite
     clipped_column_areas(tabs.iter().map(|tab| display_width(&tab.to_string())), gap, row)
 }
 
-/// Breaks `line` into rows of at most `width` columns. Ratatui breaks only at spaces, which Chinese
-/// and Japanese text lacks.
+/// Breaks `line` into rows of at most `width` columns. Ratatui's own wrapping isn't used because it
+/// breaks only at spaces, which Chinese and Japanese text lacks.
 pub(super) fn wrap_line(line: &Line<'_>, width: u16) -> Vec<Line<'static>> {
     let mut styled_chars =
         line.iter().flat_map(|span| span.content.chars().map(|char| (char, span.style)));
     let options = wrap_options(width).word_splitter(WordSplitter::NoHyphenation);
     let mut rows = Vec::new();
-    // `to_string` would drop the newlines of a block of code.
+    // Concatenate the spans by hand, because `to_string` would drop the newlines of a code block.
     let text: String = line.iter().map(|span| &*span.content).collect();
     for row in textwrap::wrap(&text, options) {
         // `find` skips the spaces that wrapping dropped at the end of the previous row.
@@ -112,9 +113,11 @@ fn wrap_options<'a>(width: u16) -> textwrap::Options<'a> {
     textwrap::Options::new(width.into()).word_separator(WordSeparator::Custom(unbreakable_parts))
 }
 
-/// Splits `text` where a line may break: after spaces, and by Unicode's rules next to a wide (such
-/// as Chinese) character. Applied to all text, those rules would break `slides/31` at the slash, or
-/// separate a name from its mark.
+/// Splits `text` at the places where a line may break: after spaces, and next to a wide (such as
+/// Chinese) character where Unicode's rules allow it.
+///
+/// Unicode's rules aren't applied to other text, because they would break `slides/31` at the slash,
+/// or separate a command's name from the invisible mark before it.
 fn unbreakable_parts(text: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
     let after_spaces = text.match_indices(' ').map(|(index, _)| index + 1);
     let word_starts = after_spaces.filter(|&index| !text[index..].starts_with(' '));

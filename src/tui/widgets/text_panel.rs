@@ -27,12 +27,14 @@ use crate::engine::narration::VoteGrid;
 use crate::lesson::format::strip_inline_markdown;
 use crate::tui::app::{ChoiceRow, ClickTarget, Grade, Key, TextPanel};
 
-/// The separator plus four lines. Most pages fit, so the cluster doesn't move from page to page.
+/// The minimum height of the panel: the separator plus four lines. Most texts fit in that, so the
+/// cluster rarely moves from page to page.
 const MIN_HEIGHT: u16 = 5;
 /// Maximum panel height at which the vote grid is still shown beside the text.
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
 const MAX_HEIGHT: u16 = 10;
-/// A panel with feedback may have this many rows more, because it keeps its text too.
+/// The number of extra rows that a panel may take for feedback, which it shows in addition to its
+/// text.
 const EXTRA_ROWS_FOR_EXPLANATION: u16 = 3;
 /// Above this screen height, the panel grows by one row for every three rows of the screen.
 const MIN_SCREEN_HEIGHT_TO_GROW: u16 = 28;
@@ -42,12 +44,13 @@ const MAX_CENTERED_TEXT_WIDTH: u16 = 76;
 const MAX_TEXT_WIDTH: u16 = 110;
 /// Number of rows above the text of a title page.
 const TITLE_ROWS: u16 = 4;
-/// The blank columns and rows around a text that is above the cluster, half on either side.
+/// The total padding around a text that is above the cluster. Half of it goes on each side.
 const BLANK_COLUMNS_ABOVE_CLUSTER: u16 = 6;
 const BLANK_ROWS_ABOVE_CLUSTER: u16 = 2;
 const EXPLANATION_BAR: &str = "▌";
 const CHOICE_INDENT: u16 = "[1] ".len() as u16;
-/// One choice, and the count of those that are out of sight.
+/// The minimum height of the choices: one row for a choice, and one for the number of hidden
+/// choices.
 const MIN_CHOICE_ROWS: u16 = 2;
 
 pub(super) struct TextPanelHeight {
@@ -74,8 +77,9 @@ impl TextPanelHeight {
         Self { height, needed_height }
     }
 
-    /// Grows the panel of `text` to fit all `page_texts`, so that the cluster doesn't move when one
-    /// text replaces another. It grows to at most `spare_rows`, which the boxes can do without.
+    /// Makes the panel of `text` tall enough for any of `page_texts`, so that the cluster doesn't
+    /// move when one text replaces another. The panel doesn't grow beyond `spare_rows`, the number
+    /// of rows that the boxes don't need.
     pub(super) fn grown_to_fit(
         self,
         page_texts: &[(TextPanel, Option<VoteGrid>)],
@@ -106,8 +110,8 @@ pub(super) fn without_choices_that_are_ruled_out(text: &TextPanel) -> TextPanel 
     trimmed
 }
 
-/// Draws the panel. If there are too few rows, a question whose answer is shown loses its other
-/// choices. The vote grid is drawn whole or not at all.
+/// Draws the panel. If there are too few rows and a question's answer is shown, only the right
+/// choice and the selected choice are drawn. The vote grid is drawn only if all of it fits.
 ///
 /// Like the other functions that draw text, it returns `true` if all of the text fits.
 pub(super) fn draw(
@@ -131,7 +135,8 @@ pub(super) fn draw(
         }
     }
     let text = if required_panel_height(text, area.width) <= area.height { text } else { trimmed };
-    // A banner does the separator's job if it comes first, or if there is no row for both.
+    // Leave out the separator if the grade's banner is the first row, where it already sets the
+    // panel apart. Also leave it out if there is no room for both the separator and the banner.
     let has_spare_row = required_panel_height(text, area.width) < area.height;
     let has_separator = text.grade.is_none() || has_spare_row && !text.explanation.is_empty();
     let borders = if has_separator { Borders::TOP } else { Borders::NONE };
@@ -161,8 +166,8 @@ const fn symbol_and_fill(grade: Grade) -> (char, Style) {
 
 /// Returns the height of `text` above the cluster, including the line below it.
 ///
-/// Pages are written for the standard screen. On a shorter `screen`, the text gives up the blank
-/// rows around it, so that the picture has as many rows as it was designed for.
+/// Pages are written for the standard screen size. On a shorter `screen`, blank rows around the
+/// text are removed, so that the cluster keeps the number of rows that the page was designed for.
 pub(super) fn height_above_cluster(text: &TextPanel, screen: Size) -> u16 {
     let (_, standard_rows) = STANDARD_SCREEN_SIZE;
     let missing_rows = standard_rows.saturating_sub(screen.height);
@@ -214,8 +219,8 @@ pub(super) fn draw_text_only_page(
     draw_prose(&text.markdown, body.centered_horizontally(Constraint::Length(widest)), 0, buf)
 }
 
-/// Draws the text and its explanation, and the choices at the bottom of `area`. If room is short,
-/// the choices give way first, because ↑ and ↓ can scroll through them.
+/// Draws the text and its explanation, and the choices at the bottom of `area`. If there are too
+/// few rows, the area for the choices shrinks first, because ↑ and ↓ can scroll through them.
 pub(super) fn draw_text_and_choices(
     text: &TextPanel,
     banner_width: u16,
@@ -233,7 +238,7 @@ pub(super) fn draw_text_and_choices(
     text_and_choices_height(text, area.width) <= area.height
 }
 
-/// Draws `choices`. If they don't all fit, the last row says how many are out of sight.
+/// Draws `choices`. If they don't all fit, the last row says how many are hidden.
 fn draw_choices(choices: &[ChoiceRow], mut area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let mut shown = choices;
     if choices_height(choices, area.width) > area.height {
@@ -256,8 +261,8 @@ fn draw_choices(choices: &[ChoiceRow], mut area: Rect, buf: &mut Buffer, clicks:
     }
 }
 
-/// Returns the first `choices` that fit in `size`, scrolled just far enough to include the selected
-/// one. There is at least one, so `choices` must not be empty.
+/// Returns the consecutive `choices` that fit in `size`, scrolled just far enough to include the
+/// selected choice. It returns at least one choice, so `choices` must not be empty.
 fn choices_in_sight(choices: &[ChoiceRow], size: Size) -> &[ChoiceRow] {
     let fits = |choices| choices_height(choices, size.width) <= size.height;
     let selected = choices.iter().position(|choice| choice.is_selected).unwrap_or(0);
@@ -283,8 +288,11 @@ fn draw_choice(choice: &ChoiceRow, area: Rect, buf: &mut Buffer, clicks: &mut Cl
     }
 }
 
-/// Returns the text, the banner and the explanation, which a bar sets apart. Without an
-/// explanation, as after a solved task, the text itself is the news and follows the banner.
+/// Returns the rows of the text, the grade's banner and the explanation, in that order. The
+/// explanation has a bar at its left.
+///
+/// If there is no explanation, as after a solved task, the banner comes first, because the text
+/// itself then describes the result.
 fn rows_above_choices(text: &TextPanel, width: u16, banner_width: u16) -> Vec<Line<'static>> {
     let banner =
         text.grade.map(|grade| grade_banner(grade, text.deliveries_left.as_deref(), banner_width));
@@ -344,7 +352,8 @@ fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
     let text = strip_inline_markdown(&choice.text);
     match choice.grade.map(symbol_and_fill) {
         Some((symbol, fill)) => {
-            // An earlier wrong pick has no fill, so that it's clear which one is being explained.
+            // An earlier wrong answer gets no colored background, so that it's clear which answer
+            // the explanation is about.
             let is_earlier_pick = choice.grade == Some(Grade::Wrong) && !choice.is_selected;
             let style = if is_earlier_pick { FAULT } else { fill };
             Span::styled(format!("{text}\u{a0}{symbol}"), style).into()

@@ -18,7 +18,8 @@ use crate::engine::syntax::is_unprintable;
 pub(super) const PLAIN: Style = Style::new();
 pub(super) const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
 pub(super) const DIM: Style = Style::new().add_modifier(Modifier::DIM);
-/// The item that the user is picking, or else the value that the last step changed.
+/// The item that the user is picking. If nothing is being picked, this style marks the value that
+/// the last step changed.
 pub(super) const SELECTED: Style = Style::new().add_modifier(Modifier::REVERSED);
 
 /// A crimson red. Plain red would be too close to the dark orange of leader `L1`.
@@ -26,7 +27,7 @@ const RED: Color = Color::Indexed(197);
 const GREEN: Color = Color::Indexed(28);
 const BLACK: Color = Color::Indexed(16);
 const WHITE: Color = Color::Indexed(231);
-/// Halfway between black and white, so it recedes on both.
+/// Halfway between black and white, so it looks faint on both dark and light backgrounds.
 const GRAY: Color = Color::Indexed(244);
 /// Background color of safety violations, wrong answers and mistakes.
 const VIOLATION_BACKGROUND: Color = Color::Indexed(160);
@@ -56,7 +57,7 @@ pub(super) const KEYCAP: Style = bold_on_background(BLACK, Color::Indexed(252));
 
 /// A highlighted message that rejects a ballot.
 pub(super) const REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(124));
-/// A rejection that can't preempt its leader, and the same when it is highlighted.
+/// A rejection that can't preempt its leader. The second style is for when it is highlighted.
 pub(super) const GRAY_REJECTION: Style = PLAIN.fg(GRAY);
 pub(super) const GRAY_REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(242));
 /// A fill that belongs to no ballot. It is slate blue, because gray would look like reverse video.
@@ -77,7 +78,8 @@ struct LeaderColors {
     message_fill: u8,
 }
 
-/// Blue and orange come first, because they differ in every kind of color blindness.
+/// The colors of the leaders. Blue and orange come first, because people with any kind of color
+/// blindness can tell them apart.
 #[rustfmt::skip]
 const LEADER_COLORS: [LeaderColors; 5] = [
     LeaderColors { text: 33,  fill: 26,  text_on_fill: WHITE, message_fill: 117 },
@@ -156,7 +158,8 @@ pub(super) fn colors_for_command_mark(mark: char) -> Option<&'static CommandColo
     Some(&COMMAND_COLORS[index])
 }
 
-/// Returns `style` in reverse video. A fill looks as it did, but now also stands out without color.
+/// Returns `style` in reverse video, with its foreground and background colors swapped. A fill
+/// therefore looks the same as before, but still stands out when colors are turned off.
 pub(super) const fn reversed_keeping_fill(style: Style) -> Style {
     Style { fg: style.bg, bg: style.fg, ..style }.reversed()
 }
@@ -178,12 +181,13 @@ pub fn color_to_rgb(color: Color) -> Option<[u8; 3]> {
 pub struct DisplayOptions {
     /// Uses no colors.
     pub is_monochrome: bool,
-    /// Draws nothing dim, and colored text in bold, for projectors.
+    /// Turns off dimming and makes colored text bold, for projectors.
     pub is_high_contrast: bool,
     /// Uses only ASCII characters.
     pub is_ascii: bool,
-    /// Draws uncolored dim text in gray, unless the options above rule that out. Some terminals
-    /// ignore the dim attribute, and others only darken the text, which does nothing to black.
+    /// Draws uncolored dim text in gray, except in monochrome or high-contrast mode. Some terminals
+    /// ignore the dim attribute, and others only darken the text, which has no effect on black
+    /// text.
     pub dims_with_gray: bool,
 }
 
@@ -253,7 +257,8 @@ impl DisplayOptions {
     }
 }
 
-/// Writes each `≠` of `row` as `!=`, if the text that follows it has a blank to spare.
+/// Replaces each `≠` in `row` with `!=` if there is room for the extra character. There is room if
+/// the ASCII text after the symbol has two consecutive spaces, one of which is then removed.
 fn spell_out_not_equal(row: &mut [Cell]) {
     for x in 0..row.len() {
         if row[x].symbol() != "≠" {
