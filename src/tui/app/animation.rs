@@ -1,6 +1,7 @@
 //! The animation of a step: its message arrives, the receiver changes, and the replies leave.
 //!
-//! The step itself has been taken by then, so the animation only delays what is drawn.
+//! The step has already been applied to the run when its animation starts. The animation only
+//! delays what is drawn.
 
 use std::time::Duration;
 
@@ -16,16 +17,18 @@ use crate::tui::scene::{
 /// The time that an acceptor's reply takes to travel across the screen to its leader.
 const REPLY_ARRIVAL_TIME: Duration = Duration::from_millis(240);
 
-/// The time that any other message takes to arrive. It is already drawn next to its receiver.
+/// The time that any other message takes to arrive. It is shorter, because such a message is
+/// already drawn next to its receiver.
 const ARRIVAL_TIME: Duration = Duration::from_millis(120);
 
-/// The time that new messages take from their sender to where they are drawn while in flight.
+/// The time that new messages take to move from their sender to the place where they wait.
 const DEPARTURE_TIME: Duration = Duration::from_millis(280);
 
-/// Steps that follow each other faster than this, as they do while a key is held, are not animated.
+/// The shortest interval at which steps are animated. Steps that come faster, as they do while a
+/// key is held down, are shown at once.
 const MIN_STEP_INTERVAL: Duration = Duration::from_millis(150);
 
-/// Decides which steps are animated, and how far their messages have come. It never changes a run.
+/// Decides which steps are animated, and how far their messages have moved. It never changes a run.
 #[derive(Default)]
 pub(super) struct Animator {
     /// The time since the app was created.
@@ -61,8 +64,8 @@ impl Animator {
         };
     }
 
-    /// While the message of the last step is still traveling, returns the state before that step,
-    /// to be drawn in place of `after`.
+    /// Returns the scene input to draw instead of `after` while the last step's message is still
+    /// traveling. It shows the state before that step. Returns `None` at any other time.
     pub(super) fn scene_input_before_arrival<'a>(
         &'a self,
         after: &SceneInput<'a>,
@@ -94,7 +97,8 @@ impl Animator {
     }
 }
 
-/// How far a session has come. Comparing two of these tells whether it has advanced.
+/// A session's position in its run and its lesson. Comparing two positions shows whether the
+/// session has advanced.
 #[derive(Clone, Copy)]
 pub(super) struct StepAndFrame {
     step: u32,
@@ -123,7 +127,8 @@ struct StepAnimation {
 }
 
 impl StepAnimation {
-    /// Starts the animation of the last step of `session` at `now`, unless it has nothing to move.
+    /// Creates the animation of the last step of `session`, starting at `now`. Returns `None` if
+    /// nothing on screen would move.
     fn new(session: &Session, now: Duration) -> Option<Self> {
         let input = &session.scene_input();
         if !matches!(main_content(input), MainContent::Cluster) {

@@ -1,9 +1,7 @@
 //! The [`App`], which turns each input into an [`AppCommand`] and runs it in `App::update`.
 //!
-//! A *session* is an open run or lesson, an *overlay* is a menu or prompt on top of it, and a
-//! *notice* is feedback that stays on screen until the next key press. Sessions form a stack.
-//! Changing the run on a lesson's page *forks* it: a copy opens on top of the lesson, and the
-//! change applies to the copy.
+//! The app consists mainly of a stack of [sessions](Session), the open [overlay](Overlay), if there
+//! is one, and the [notice](super::notice) about the last input.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -47,7 +45,8 @@ pub struct LaunchSettings {
     pub mouse_enabled: bool,
     /// Whether the app runs in a web page, which has no way to quit.
     pub is_in_browser: bool,
-    /// A prefix for the file names of saved runs, unique to this *window* (instance of Paxoscope).
+    /// A prefix for the file names of saved runs. It is unique to this window, that is, to this
+    /// running instance of Paxoscope.
     pub window_id: String,
     /// The base directory for user-supplied file names.
     pub working_dir: PathBuf,
@@ -61,7 +60,7 @@ pub struct LaunchSettings {
 pub struct App {
     settings: LaunchSettings,
     input_device: InputDevice,
-    /// Whether the screen has only ASCII characters.
+    /// Whether the screen is drawn with ASCII characters only.
     is_ascii: bool,
     workspace: Workspace,
     save_status: SaveStatus,
@@ -112,7 +111,8 @@ impl App {
         if is_ignored || self.overlay().is_none() && self.notice.scroll(key) {
             return Vec::new();
         }
-        // Esc closes the notice's popup, and not also the panel behind it.
+        // A notice's vote grid is shown in a popup. Esc closes that popup, but leaves the panel
+        // behind it open.
         if key == Key::Esc && self.unreachable_votes().is_some() {
             return self.handle_input(|_| Ok(FollowUp::Nothing));
         }
@@ -122,8 +122,8 @@ impl App {
         })
     }
 
-    /// Returns the app command that `key` is bound to. An open overlay gets the key instead, and
-    /// yields an app command only once the user has chosen one.
+    /// Returns the app command that `key` is bound to. If an overlay is open, passes the key to the
+    /// overlay instead, and returns `None` until the user has chosen a command there.
     fn command_for_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
         let Some(overlay) = self.overlay() else {
             let has_run = self.session().is_some();
@@ -135,8 +135,8 @@ impl App {
         let is_typing_target = matches!((overlay, key), (Overlay::TargetPrompt(_), Key::Char(_)));
         let result = self.overlays.handle_key(key);
         if is_typing_target && !matches!(result, Ok(None)) {
-            // Typing `A1` picks or refuses that target at once. An Enter out of habit would then
-            // take a step, so ignore it.
+            // The prompt accepts or refuses a target such as `A1` without waiting for Enter. Ignore
+            // an Enter that the user presses out of habit, because it would take a step.
             self.typo_guard = TypoGuard::AgainstEnter;
         }
         result
@@ -163,8 +163,11 @@ impl App {
         })
     }
 
-    /// Returns `true` if `target` is a box on a lesson's page, unless a prompt or the open State tab
-    /// asks for a node. A beginner who clicks on a box would otherwise be shown the invariants.
+    /// Returns `true` if a click on `target` is ignored.
+    ///
+    /// A click on a node's box on a lesson's page is ignored, because it would open the State tab
+    /// and confront a beginner with the invariants. The click does count if a prompt is asking for
+    /// a node, or if the user has already opened that tab.
     pub fn ignores_click_on(&self, target: &ClickTarget) -> bool {
         let asks_for_node = match self.overlay() {
             Some(Overlay::TargetPrompt(prompt)) => !prompt.nodes().is_empty(),
@@ -178,7 +181,8 @@ impl App {
     /// Returns what a click on `target` means while no overlay is open.
     fn command_for_click(&self, target: &ClickTarget) -> Result<Option<AppCommand>, InputError> {
         Ok(match target {
-            // The lesson must not go on behind the panel that hides its text.
+            // Close the panel instead of delivering the message, so that the lesson doesn't advance
+            // while its text is hidden.
             ClickTarget::Message(_) if self.is_text_hidden_by_panel() => Some(AppCommand::Cancel),
             ClickTarget::Message(envelope) => {
                 Some(self.workspace.session()?.command_for_click_on(envelope)?)
@@ -193,9 +197,11 @@ impl App {
         })
     }
 
-    /// Handles a turn of the mouse wheel, in the direction of `arrow`, the key ↑ or ↓. People turn it
-    /// out of habit, so it scrolls a list, a notice or an open panel, but selects no answer or
-    /// message.
+    /// Handles a turn of the mouse wheel. `arrow` is [`Key::Up`] or [`Key::Down`], depending on the
+    /// direction.
+    ///
+    /// The wheel scrolls a list, a notice or an open panel. Unlike the arrow keys, it doesn't
+    /// select an answer or a message, because people often turn it out of habit.
     #[must_use]
     pub fn handle_wheel(&mut self, arrow: Key) -> Vec<Effect> {
         let shows_list = match self.overlay() {
@@ -215,8 +221,8 @@ impl App {
         Vec::new()
     }
 
-    /// Inserts pasted text into the active input field. If there is none, it opens the command line
-    /// or, for a text that begins with `/`, the FAQ.
+    /// Inserts pasted text into the active input field. If there is no such field, first opens the
+    /// command line, or the FAQ if the text begins with `/`.
     #[must_use]
     pub fn paste(&mut self, text: &str) -> Vec<Effect> {
         if self.overlay().and_then(Overlay::text_input).is_some() {
@@ -237,8 +243,8 @@ impl App {
         })
     }
 
-    /// Records that the user has finished typing a target, so that the next key is not ignored as
-    /// the rest of it.
+    /// Records that the user has finished typing a target such as `A1`. Otherwise, the next key
+    /// might be taken for the rest of that target and ignored.
     pub const fn finish_typing_target(&mut self) {
         self.typo_guard = TypoGuard::Off;
     }
@@ -328,10 +334,11 @@ impl App {
 
 /// Running app commands.
 impl App {
-    /// Runs `command` if it is available, whether it came from a key, a click or an overlay. A
-    /// command that has a notice or an effect returns it. For the commands that move through a run
-    /// or a lesson (step, back, start over and so on), see `handle_move` in `free_play/navigation.rs`
-    /// and in `guide/guide.rs`.
+    /// Runs `command` if it is available, whether it came from a key, a click or an overlay.
+    /// Returns the command's notice or effect, if it has one.
+    ///
+    /// For the commands that move through a run or a lesson (step, back, start over and so on), see
+    /// `handle_move` in `free_play/navigation.rs` and in `guide/guide.rs`.
     #[allow(clippy::enum_glob_use, reason = "it keeps most commands to one line")]
     fn update(&mut self, command: AppCommand) -> UpdateResult {
         use AppCommand::*;
@@ -415,8 +422,9 @@ impl App {
         Ok(FollowUp::Nothing)
     }
 
-    /// Passes `movement` to what is on screen: the home menu, a maximized panel or the session. It
-    /// may turn into another app command there, as the key `2` turns into delivering message 2.
+    /// Passes `movement` to the home menu, the maximized panel or the session, whichever is on
+    /// screen. The move may turn into another app command, which is then run. For example, the key
+    /// `2` turns into the command to deliver message 2.
     fn handle_move(&mut self, movement: Move) -> UpdateResult {
         let Some(session) = self.session() else {
             let command = self.home.handle_move(movement, self.workspace.library())?;
@@ -439,7 +447,8 @@ impl App {
     }
 
     fn toggle_timed_mode(&mut self) -> UpdateResult {
-        // A page's lone leader gets its rival now, because none is added to a run that is timed.
+        // If the lesson's page has only one leader, add a second one now, because a leader can't be
+        // added once the run is timed.
         let follow_up = self.workspace.change_run_with_rival(autoplay::toggle_timed_mode)?;
         if self.is_timed() {
             self.panel.select_tab(PanelTab::Costs);
@@ -508,7 +517,7 @@ impl App {
     }
 }
 
-/// What the caller reports: files, the results of effects, and what fit on the screen.
+/// Information from the caller: files, the outcomes of effects, and the layout of the screen.
 impl App {
     /// Opens `session` in place of any that are open.
     #[must_use]
@@ -516,11 +525,12 @@ impl App {
         self.handle_input(|app| Ok(app.close_all_and_open(session)))
     }
 
-    /// Like [`Self::open`], for a new sandbox in timed mode.
+    /// Opens a new sandbox in timed mode, in place of any open sessions.
     #[must_use]
     pub fn open_timed_sandbox(&mut self) -> Vec<Effect> {
         self.handle_input(|app| {
-            // The mode is set before the sandbox opens, so that it doesn't count as work to save.
+            // Turn timed mode on before opening the sandbox, so that this doesn't count as a change
+            // that needs to be saved.
             let mut sandbox = Session::default_sandbox();
             let follow_up = sandbox.change_free_play(autoplay::toggle_timed_mode)?;
             app.close_all_and_open(sandbox);
@@ -551,8 +561,8 @@ impl App {
         }))
     }
 
-    /// Opens `text`, the contents of the lesson or scenario file `name`. The app never writes to
-    /// that file. A lesson opens exactly where it was left.
+    /// Opens `text`, the contents of the lesson or scenario file `name`. The app never saves to
+    /// that file automatically. A lesson opens exactly where the user left off.
     ///
     /// # Errors
     ///
@@ -602,8 +612,8 @@ impl App {
         }
     }
 
-    /// Replaces the open lesson with a new version of its file, and stays on the same page. If that
-    /// version has an error, the old one stays open, and the error is shown with it.
+    /// Replaces the open lesson with a new version of its file, and stays on the same page. If the
+    /// new version has an error, keeps the old version open and shows the error.
     ///
     /// Any saves stay queued, and are returned with the effects of the next input or tick.
     pub fn reload_lesson(&mut self, lesson: Result<Lesson, FileError>) {
@@ -620,21 +630,21 @@ impl App {
         self.workspace.take_effects()
     }
 
-    /// Returns the effects that save the session on screen. Normally, an unchanged run is not
-    /// saved.
+    /// Returns the effects that save the session on screen, even if it has not changed.
     #[must_use]
     pub fn save_even_if_unchanged(&mut self) -> Vec<Effect> {
         self.workspace.mark_unsaved();
         self.take_effects_to_save_now()
     }
 
-    /// Leaves the saved run `file_stem` to another window, which has written it. If that run is
-    /// open here, its changes are saved to a new file from now on.
+    /// Stops saving to the file `file_stem`, because another window has written to it. If that run
+    /// is open in this window, its changes are saved to a new file from now on.
     pub fn stop_saving_to_run_file(&mut self, file_stem: &str) {
         self.workspace.stop_saving_to_run_file(file_stem);
     }
 
-    /// Tells the user what became of an effect, and asks any question that follows from that.
+    /// Tells the user the outcome of an effect. If the outcome requires a decision, such as whether
+    /// to replace a file, also opens a prompt for that decision.
     #[must_use]
     pub fn handle_outcome(&mut self, outcome: EffectOutcome) -> Vec<Effect> {
         match outcome {
@@ -672,7 +682,7 @@ impl App {
             self.notice = Notice::new(format!("Deleted \"{}\".", run.label()));
         }
         self.forget_run(file_stem);
-        // If that was the last run, the home menu stays on screen.
+        // This fails if no saved run is left. The home menu then stays on screen.
         _ = self.return_to_saved_runs();
     }
 
@@ -719,7 +729,7 @@ impl App {
         self.settings.no_animation = !is_on;
     }
 
-    /// Says whether the screen has only ASCII characters. See [`Self::spell_keys`].
+    /// Sets whether the screen is drawn with ASCII characters only. See [`Self::spell_keys`].
     pub const fn set_ascii(&mut self, is_ascii: bool) {
         self.is_ascii = is_ascii;
     }
@@ -729,7 +739,8 @@ impl App {
         self.input_device = device;
     }
 
-    /// Records how the panel fit in the last redraw, and its `scroll` as clamped to its contents.
+    /// Records how the panel fit on the screen in the last redraw. `scroll` is the panel's scroll
+    /// offset, which the widget has clamped to the length of its contents.
     pub const fn set_panel_fit_and_scroll(&mut self, fit: PanelFit, scroll: isize) {
         self.panel.set_fit_and_scroll(fit, scroll);
     }
@@ -740,14 +751,14 @@ impl App {
     }
 }
 
-/// Reading the app, which changes nothing.
+/// Accessors. None of them changes the app.
 impl App {
-    /// Returns the settings from the launch.
+    /// Returns the settings that the app was launched with.
     pub const fn settings(&self) -> &LaunchSettings {
         &self.settings
     }
 
-    /// Returns what the user operates the program with.
+    /// Returns whether the user has a keyboard or a touch screen.
     pub const fn input_device(&self) -> InputDevice {
         self.input_device
     }
@@ -757,7 +768,7 @@ impl App {
         &self.workspace
     }
 
-    /// Returns the reason why saving fails at the moment, if it does.
+    /// Returns the reason why saving currently fails, or `None` if saving works.
     pub fn save_error(&self) -> Option<&str> {
         self.save_status.error()
     }
@@ -785,20 +796,20 @@ impl App {
         self.session()?.guide().map(text_panel)
     }
 
-    /// Returns every text that the lesson's page can show below its current picture, each with its
-    /// vote grid, so that the layout can leave room for all of them.
+    /// Returns the texts that the lesson's page can show below its current picture, each with its
+    /// vote grid. The layout uses them to leave room for the tallest one.
     pub fn page_texts(&self) -> Vec<(TextPanel, Option<VoteGrid>)> {
         let guide = self.session().and_then(Session::guide);
         guide.map(page_texts).unwrap_or_default()
     }
 
-    /// Returns the message that is shown until the next key press.
+    /// Returns the text of the notice, which is shown until the next key press.
     pub fn notice(&self) -> Option<&str> {
         self.notice.text()
     }
 
-    /// Returns the votes that the [notice](Self::notice) is about, if it says that they can't
-    /// happen.
+    /// Returns the vote grid of the [notice](Self::notice), if it has one. The grid shows the votes
+    /// that a `reach` question asked about, and that the model checker has found to be impossible.
     pub const fn unreachable_votes(&self) -> Option<&VoteGrid> {
         self.notice.unreachable_votes()
     }
@@ -829,8 +840,9 @@ impl App {
         Some(Scene::of(&self.scene_input()?))
     }
 
-    /// Returns [`Self::scene`], except that while the last step's message is still traveling to its
-    /// receiver, returns the scene before that step.
+    /// Returns the scene to draw. This is [`Self::scene`], except while the animation shows the
+    /// last step's message traveling to its receiver. During that time, it is the scene before the
+    /// step.
     pub fn scene_to_draw(&self) -> Option<Scene<'_>> {
         let after = self.scene_input()?;
         let input = self.animator.scene_input_before_arrival(&after).unwrap_or(after);
@@ -871,8 +883,8 @@ impl App {
             .collect()
     }
 
-    /// Returns the names of `keys`, such as `↑↓`, as they are drawn. In ASCII, an arrow is spelled
-    /// out, because `<`, `>` and `v` are other keys.
+    /// Returns `keys`, such as `↑↓`, in the form in which they are drawn. In ASCII, the arrows are
+    /// spelled out as words, because `<`, `>` and `v` would be mistaken for other keys.
     pub fn spell_keys(&self, keys: &str) -> String {
         const WORDS: [(&str, &str); 6] = [
             ("↑↓", "Up/Down"),
@@ -927,16 +939,16 @@ impl App {
         self.is_playing_or_searching() || self.animator.is_running()
     }
 
-    /// Returns `true` during autoplay, a plot's animation or a search. Unlike the animation of a
-    /// step, these have an outcome that is not known yet.
+    /// Returns `true` during autoplay, a plot's animation or a search. The animation of a step
+    /// doesn't count, because its outcome is already known.
     pub fn is_playing_or_searching(&self) -> bool {
         let is_playing = !self.is_session_covered()
             && self.session().is_some_and(Session::changes_without_input);
         is_playing || self.is_searching()
     }
 
-    /// Returns `true` while the model checker works on a question, or on whether a move in a task
-    /// was a mistake.
+    /// Returns `true` while the model checker is answering a question, or is checking whether a
+    /// move in a task was a mistake.
     pub fn is_searching(&self) -> bool {
         if self.is_session_covered() {
             return matches!(self.overlay(), Some(Overlay::Search(_)));
@@ -945,8 +957,8 @@ impl App {
             .is_some_and(|session| session.has_open_task() && session.changes_without_input())
     }
 
-    /// Returns `true` while an overlay, a notice's popup or the blank screen hides the session,
-    /// which then waits.
+    /// Returns `true` while an overlay, a notice's popup or the blank screen covers the session.
+    /// Time doesn't pass for a covered session.
     const fn is_session_covered(&self) -> bool {
         self.overlay().is_some() || self.unreachable_votes().is_some() || self.is_screen_blanked
     }

@@ -1,8 +1,8 @@
-//! Decides whether an app command can be used now: it must apply to this screen, have something to
-//! act on, and not give away the answer to a lesson's question or task.
+//! Decides whether an app command can be used now. The command must apply to the current screen and
+//! have something to act on. It also must not give away the answer to a lesson's question or task.
 //!
-//! An *experiment* is the copy of a lesson's run that opens when the user changes that run. Like
-//! the sandbox, it is *free play*: the user may take any step.
+//! On a lesson's page, a command that changes the run opens an [experiment](Session), so some
+//! checks look at the state that this experiment would have.
 
 use super::input::targeted_commands::{PREEMPT, leader_on, plan_duel_toggle, plan_rival_commands};
 use super::input::{
@@ -30,13 +30,15 @@ pub(super) fn check_available(
         }
         (_, Err(_)) if works_on_home_screen(command) => Ok(()),
         (_, Err(no_run)) => Err(no_run),
-        // A prompt opens even if the task will refuse its move, and says so. If `d` were refused
-        // here, the `2` of `d 2` would deliver that message.
+        // An open task refuses these commands here. A command with a prompt is different: its
+        // prompt opens and shows the refusal. If `d` were refused here, the `2` of `d 2` would
+        // deliver message 2.
         (
             AppCommand::ReplayWithoutBug | AppCommand::ToggleDuel | AppCommand::StartRivalCommands,
             Ok(session),
         ) if session.has_open_task() => session.check_may_experiment(),
-        // These need two leaders, so they add one if a lesson's page has only one.
+        // These commands add a second leader if a lesson's page has only one, so check them against
+        // the enlarged cluster.
         (AppCommand::ToggleDuel | AppCommand::StartRivalCommands, Ok(session)) => session
             .read_as_free_play(|play| {
                 let enlarged = experiment::with_second_leader(play);
@@ -116,8 +118,8 @@ const fn works_on_home_screen(command: &AppCommand) -> bool {
     )
 }
 
-/// Checks what `command` needs of the current state, such as a message to deliver or a cut link to
-/// heal.
+/// Checks that the current state has what `command` needs, such as a message to deliver or a cut
+/// link to heal.
 fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), InputError> {
     let world = input.run.world();
     match command {
@@ -163,8 +165,8 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
     }
 }
 
-/// Checks that some leader has a rival that can preempt it. A lone leader passes, because on a slide
-/// it is given one.
+/// Checks that some leader has a rival that can preempt it. A cluster with only one leader passes
+/// the check, because on a lesson's page a second leader is added when it is needed.
 fn check_some_leader_has_rival(world: &World) -> Result<(), InputError> {
     let cluster = world.cluster();
     let targets = PREEMPT.eligible_nodes(world).into_iter().flat_map(leader_on);
@@ -194,7 +196,8 @@ fn check_deviates_after_correct_start(run: &RunTree) -> Result<(), InputError> {
     Ok(())
 }
 
-/// Returns the bug or the unsafe quorums whose counterexample the user may see.
+/// Returns the bug or the unsafe quorums to show a counterexample for. Fails if the run has
+/// neither, or if the counterexample could give away an answer or a hidden bug.
 pub(super) fn unsafe_setting_to_demonstrate(
     workspace: &Workspace,
 ) -> Result<UnsafeSetting, InputError> {
@@ -210,16 +213,19 @@ pub(super) fn unsafe_setting_to_demonstrate(
     UnsafeSetting::of(session.run().get_or_replay()).ok_or(InputError::NoBug)
 }
 
-/// Returns the bug or unsafe quorums whose counterexample can be opened and is not yet on screen.
+/// Like [`unsafe_setting_to_demonstrate`], but returns `None` if the counterexample is unavailable
+/// or is already on screen.
 pub(super) fn counterexample_to_suggest(workspace: &Workspace) -> Option<UnsafeSetting> {
     let unsafe_setting = unsafe_setting_to_demonstrate(workspace).ok()?;
     let play = workspace.session().ok()?.free_play();
     (!play.is_some_and(|play| play.is_counterexample_of(unsafe_setting))).then_some(unsafe_setting)
 }
 
-/// Returns the initial values of the options menu. In a lesson, the options would apply to a new
-/// experiment, so these are that experiment's values. `shows_outcome` is one of the options:
-/// whether the "Next:" line says what the next step will lead to.
+/// Returns the initial values of the options menu. In a lesson, changing an option opens an
+/// experiment, so the values are those that the experiment would start with.
+///
+/// `shows_outcome` is the current value of the option that makes the "Next:" line say what the next
+/// step will lead to.
 pub(super) fn current_options(
     workspace: &Workspace,
     shows_outcome: bool,

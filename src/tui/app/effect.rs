@@ -1,16 +1,18 @@
 //! The results of handling an input. An [`Effect`] is I/O that the app asks its caller (the
-//! terminal or the web page) to perform. A `FollowUp` is what an app command leaves for the app
-//! itself to do.
+//! terminal or the web page) to perform. A `FollowUp` is what the app itself still has to do after
+//! it has run an app command.
 
 use super::input::InputError;
 use super::library::SaveData;
 
 /// A side effect for the caller to perform, because it needs the file system or the terminal.
-/// Deleting, writing and quitting end in an [`EffectOutcome`], which the caller reports to the app.
+///
+/// The caller reports the result of deleting a run or writing a file as an [`EffectOutcome`]. It
+/// does the same if a request to quit fails.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
-    /// Write this run or lesson progress to its file, in the background. A failure is found later,
-    /// and becomes the app's [`save_error`](super::App::save_error).
+    /// Write this run or lesson progress to its file in the background. If that fails, the caller
+    /// later sets the app's [`save_error`](super::App::save_error).
     Save(Box<SaveData>),
     /// Read the saved run with this file stem, and pass it to [`App::open_saved_run`].
     ///
@@ -18,7 +20,8 @@ pub enum Effect {
     OpenSavedRun(String),
     /// Delete the saved run with this file stem.
     DeleteSavedRun(String),
-    /// Write the run to a file that the user has named. Only a run may be replaced.
+    /// Write the run to a file that the user has named. An existing file may be replaced only if it
+    /// contains a run.
     WriteFile {
         /// The path as the user typed it.
         path: String,
@@ -27,15 +30,18 @@ pub enum Effect {
         /// Whether the user has agreed to replace an existing file.
         may_replace: bool,
     },
-    /// Retry failed saves, pass what other Paxoscope windows have saved to
-    /// [`App::receive_other_windows_data`], and pass the open lesson to [`App::reload_lesson`] if
-    /// its file changed. Perform every [`Effect::Save`] first, or another window's progress would
-    /// replace this one's unsaved work.
+    /// Retry failed saves, and look for changed files. Pass the data that other Paxoscope windows
+    /// have saved to [`App::receive_other_windows_data`]. If the open lesson's file has changed,
+    /// pass the new version to [`App::reload_lesson`].
+    ///
+    /// Perform every [`Effect::Save`] before this effect. Otherwise, another window's progress
+    /// would replace this window's unsaved work.
     ///
     /// [`App::receive_other_windows_data`]: crate::tui::app::App::receive_other_windows_data
     /// [`App::reload_lesson`]: crate::tui::app::App::reload_lesson
     PollFiles,
-    /// Go on as for [`Effect::Quit`], provided that all work is saved.
+    /// Exit the program if all work can be saved. Otherwise, report
+    /// [`EffectOutcome::QuitWouldLoseWork`].
     RequestQuit,
     /// Redraw the screen even though there was no input. The front end creates this, not the app.
     Redraw,
@@ -47,7 +53,8 @@ pub enum Effect {
     Quit,
 }
 
-/// What became of an [`Effect`], for [`App::handle_outcome`](super::App::handle_outcome).
+/// The result of performing an [`Effect`]. The caller passes it to
+/// [`App::handle_outcome`](super::App::handle_outcome).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum EffectOutcome {
     /// The saved run with this file stem is gone.
@@ -59,11 +66,12 @@ pub enum EffectOutcome {
         /// A sentence that says where the run is now.
         notice: String,
     },
-    /// Nothing was written: the file holds a run, and the user has yet to agree to replace it.
+    /// Nothing was written, because the file already contains a run and the user has not agreed to
+    /// replace it.
     FileHoldsRun {
         /// The path as the user typed it.
         path: String,
-        /// The path that it stands for.
+        /// The resolved path, for display.
         full_path: String,
     },
     /// Nothing was written, because the file must never be replaced.
@@ -73,7 +81,8 @@ pub enum EffectOutcome {
         /// The end of a sentence about the file, such as "is a lesson".
         reason: &'static str,
     },
-    /// An [`Effect::RequestQuit`] has found work that can't be saved, because of this error.
+    /// An [`Effect::RequestQuit`] was refused because some work can't be saved. The text is the
+    /// error from saving.
     QuitWouldLoseWork(String),
     /// The effect has failed, and this sentence says why.
     Failed(String),

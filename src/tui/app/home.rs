@@ -44,7 +44,8 @@ impl HomeItem {
         }
     }
 
-    /// Returns a one-line description. `save_error` is why saving fails at the moment, if it does.
+    /// Returns a one-line description of the item. `save_error` is the reason why saving currently
+    /// fails, or `None` if saving works.
     pub fn summary(self, library: &ContentLibrary, save_error: Option<&str>) -> String {
         let summary = match self {
             Self::Continue => return library.describe_suggested_lesson(),
@@ -154,8 +155,8 @@ impl Home {
         Ok(command)
     }
 
-    /// Selects the item that usually reopens the lesson or run being closed, so that Space can undo
-    /// an accidental `q`.
+    /// Selects the item that normally reopens `session`, which is being closed, so that Space can
+    /// undo an accidental `q`. If "Saved runs" is selected, it stays selected.
     pub(super) fn select_item_to_reopen_session(&mut self, session: &Session) {
         if self.selected_item == HomeItem::SavedRuns {
             return;

@@ -20,19 +20,21 @@ pub struct SavedRun {
     pub file_stem: String,
     /// Its title.
     pub title: String,
-    /// The number of its processes of each role.
+    /// The size of its cluster.
     pub cluster: Cluster,
     /// The step at which the user left off.
     pub step: u32,
     /// A summary of that step, or an empty string if there is none.
     pub last_step: String,
-    /// The time of its last save in seconds since the Unix epoch, if its file says.
+    /// The time of its last save in seconds since the Unix epoch, or `None` if its file doesn't
+    /// record one.
     pub saved_at: Option<u64>,
     /// The number of actions in all its branches.
     pub action_count: usize,
     /// The captions that have been attached to its steps.
     pub captions: Vec<String>,
-    /// Whether it began outside the sandbox, as a copy of a lesson's run or a counterexample does.
+    /// Whether it is an [experiment](super::Session), such as a copy of a lesson's run or a
+    /// counterexample.
     pub is_experiment: bool,
     /// Whether the program has prepared its steps and captions, as in a counterexample.
     pub is_prepared: bool,
@@ -58,8 +60,11 @@ impl SavedRun {
         }
     }
 
-    /// Returns the title, and what happened last. A run without a title of its own ends with its
-    /// cluster instead, because most runs have the same one, and a list cuts off the end.
+    /// Returns the run's text in a list: its title, followed by a summary of its last step.
+    ///
+    /// A run without a title of its own is described by its last step and the size of its cluster.
+    /// The size comes last, where a narrow list may cut it off, because it is the same for most
+    /// runs.
     pub(super) fn label(&self) -> String {
         let acceptors = format_count(self.cluster.acceptors, "acceptor", "acceptors");
         let leaders = format_count(self.cluster.leaders, "leader", "leaders");
@@ -74,7 +79,7 @@ impl SavedRun {
 
 /// The lessons, the saved runs and the user's progress. The default has only the built-in lessons.
 ///
-/// It has one entry per saved file, which each save replaces.
+/// The library has one entry per saved file. Saving a file again replaces its entry.
 #[derive(Clone, Debug, Default)]
 pub struct ContentLibrary {
     /// The saved runs, newest first.
@@ -132,21 +137,23 @@ impl ContentLibrary {
         course.skip_while(|other| other.id != lesson.id).nth(1)
     }
 
-    /// Adds `lesson` as the new version of any custom lesson with its id, and returns it.
+    /// Adds `lesson` and returns it. It replaces any custom lesson that has the same id.
     pub fn add_or_replace_lesson_by_id(&mut self, lesson: Lesson) -> Arc<Lesson> {
         let added = self.insert_custom_lesson(lesson);
         self.custom_lessons.retain(|other| other.id != added.id || Arc::ptr_eq(other, &added));
         added
     }
 
-    /// Adds `lesson` as the new version of its file, and returns it. If another file has the same
-    /// id, both are kept, and [`Self::duplicate_id_warning`] reports them.
+    /// Adds `lesson` and returns it. It replaces any lesson that was loaded from the same file. If
+    /// a lesson from another file has the same id, both are kept, and
+    /// [`Self::duplicate_id_warning`] reports them.
     pub fn add_or_replace_lesson_by_file(&mut self, lesson: Lesson) -> Arc<Lesson> {
         self.custom_lessons.retain(|other| other.file != lesson.file);
         self.insert_custom_lesson(lesson)
     }
 
-    /// Adds `lesson`. If a built-in lesson has its id, changes the id to keep their progress apart.
+    /// Adds `lesson`. If a built-in lesson has the same id, changes the id of the new lesson, so
+    /// that the two don't share their progress.
     fn insert_custom_lesson(&mut self, mut lesson: Lesson) -> Arc<Lesson> {
         if built_in_lessons().iter().any(|built_in| built_in.id == lesson.id) {
             lesson.id += "-2";
@@ -189,7 +196,8 @@ impl ContentLibrary {
         self.lesson_progress.iter().find(|progress| progress.lesson == lesson.id)
     }
 
-    /// Returns how far the user is in `lesson`, or how long it is if they have never opened it.
+    /// Returns a short text about the user's progress in `lesson`. If they have never opened the
+    /// lesson, the text gives its length instead.
     pub fn lesson_status(&self, lesson: &Lesson) -> String {
         match self.lesson_progress(lesson) {
             Some(progress) => progress.status(lesson),
@@ -200,8 +208,9 @@ impl ContentLibrary {
 
     /// Returns the 1-based page at which `lesson` resumes.
     ///
-    /// Returns `None` if the lesson was never opened, or if the user has completed it or clicked
-    /// through it, and stopped on its last page. A lecture resumes even on its last page.
+    /// Returns `None` if the lesson was never opened. Also returns `None` if the user stopped on
+    /// the last page after completing the lesson or only clicking through it. A lecture, however,
+    /// resumes even on its last page.
     pub fn resume_page_number(&self, lesson: &Lesson) -> Option<usize> {
         let progress = self.lesson_progress(lesson)?;
         let index = progress.page_index_in(lesson);
@@ -217,8 +226,9 @@ impl ContentLibrary {
         ids.filter(|id| *id != SLIDES_ID).find_map(|id| self.find_lesson(id))
     }
 
-    /// Returns the lesson to continue with: the one that was open last, if it can be resumed, and
-    /// otherwise the next one that isn't done. If all are done, returns the slides.
+    /// Returns the lesson to continue with. This is the lesson that was open last, if it can be
+    /// resumed, and otherwise the next lesson that isn't done. If all lessons are done, returns the
+    /// slides.
     pub fn suggested_lesson(&self) -> &Arc<Lesson> {
         let latest = self.last_opened_lesson();
         if let Some(lesson) = latest.filter(|lesson| self.resume_page_number(lesson).is_some()) {
@@ -234,7 +244,8 @@ impl ContentLibrary {
         lessons.into_iter().find(|lesson| !is_done(lesson)).unwrap_or_else(|| self.slides())
     }
 
-    /// Returns the title of the suggested lesson, and the page at which it resumes or its length.
+    /// Returns the title of the suggested lesson, followed by the page at which it resumes. If it
+    /// doesn't resume, its [status](Self::lesson_status) follows instead.
     pub(super) fn describe_suggested_lesson(&self) -> String {
         let lesson = self.suggested_lesson();
         let place = match self.resume_page_number(lesson) {
@@ -244,9 +255,11 @@ impl ContentLibrary {
         format!("{} ({place})", lesson.title)
     }
 
-    /// Returns the newest sandbox run that has steps, or that the program has saved.
+    /// Returns the run that the home screen's "Sandbox" item resumes: the newest saved run that is
+    /// not an experiment.
     pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
-        // The entry that `SaveData::unreadable_run` makes has neither steps nor a time of saving.
+        // Skip the placeholders from `SaveData::unreadable_run`, which have neither a save time nor
+        // any actions.
         self.saved_runs
             .iter()
             .find(|run| !run.is_experiment && (run.saved_at.is_some() || run.action_count > 0))
@@ -261,17 +274,18 @@ impl ContentLibrary {
         self.saved_runs.retain(|run| run.file_stem != file_stem);
     }
 
-    /// Lists the saved run `file_stem` as unreadable, so that the sandbox stops trying to resume
-    /// it. Listing a run parses only the start of its file, so an error may show up only on opening
-    /// it.
+    /// Marks the saved run `file_stem` as unreadable, so that the sandbox stops trying to resume
+    /// it. Only the start of a file is parsed for the list of runs, so an error may not show up
+    /// until the run is opened.
     pub(super) fn mark_unreadable(&mut self, file_stem: &str) {
         if self.find_run(file_stem).is_some() {
             self.update_from_saved_data(&SaveData::unreadable_run(file_stem));
         }
     }
 
-    /// Updates the library with `data`. Runs are sorted by the time recorded inside them, which
-    /// survives copying their files. Lesson progress goes to the front of its list.
+    /// Updates the library with `data`. Runs are sorted by the save time that is recorded inside
+    /// their files, because copying a file doesn't change that time. Lesson progress moves to the
+    /// front of its list.
     pub fn update_from_saved_data(&mut self, data: &SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {
@@ -311,18 +325,19 @@ pub enum SaveFileKey {
 }
 
 impl SaveData {
-    /// The number of steps up to which a run is saved after every key press. Saving a longer run
-    /// would delay the next key, so it is saved twice a second instead.
+    /// The maximum length, in steps, of a run that is saved after every key press. Saving a longer
+    /// run would delay the next key, so such a run is saved twice a second instead.
     pub const MAX_STEPS_TO_SAVE_AT_ONCE: usize = 1000;
 
-    /// Returns a placeholder that lists the unreadable file `file_stem`. Never write it to disk.
+    /// Returns a placeholder that represents the unreadable file `file_stem` in the list of saved
+    /// runs. Never write the placeholder to disk.
     pub fn unreadable_run(file_stem: &str) -> Self {
         let scenario =
             Scenario { title: format!("Unreadable file: {file_stem}"), ..Scenario::default() };
         Self::Run(file_stem.to_owned(), scenario)
     }
 
-    /// Records in a run that it is being saved at `unix_time`.
+    /// Sets the save time of a run to `unix_time`. Does nothing for lesson progress.
     pub(super) fn set_time(&mut self, unix_time: u64) {
         if let Self::Run(_, scenario) = self
             && let Some(autosave) = &mut scenario.autosave

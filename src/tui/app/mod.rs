@@ -1,9 +1,9 @@
 //! The user interface as a state machine, with no rendering, file I/O, threads or clock.
 //!
 //! The caller reports key presses ([`App::handle_key`]) and elapsed time ([`App::tick`]), and
-//! performs the returned [`Effect`]s. A bound key or a click becomes an [`AppCommand`], and
-//! `App::update` in `app.rs` shows what each one does. A [`Move`], such as Space or `z`,
-//! depends on the screen, so `update` passes it on to the [`Session`], which is the open run.
+//! performs the returned [`Effect`]s. A bound key or a click becomes an [`AppCommand`]. To see what
+//! each command does, read `App::update` in `app.rs`. The meaning of a [`Move`], such as Space or
+//! `z`, depends on the screen, so `update` passes it on to the open [`Session`].
 //!
 //! | Module | Holds |
 //! |---|---|
@@ -57,5 +57,6 @@ pub use session::guide::{ChoiceRow, Grade, Guide, TextPanel};
 pub use session::{Heading, Session};
 pub use workspace::Workspace;
 
-/// How many steps the model checker takes per [`App::tick`]. They take as long as a redraw or two.
+/// The number of steps that the model checker takes per [`App::tick`]. That many steps take about
+/// as long as one or two redraws.
 const SEARCH_STEPS_PER_TIME_SLICE: usize = 4_000;

@@ -1,13 +1,21 @@
-//! The *notice*: a line or two of feedback that stays on screen until the next key press.
+//! A *notice* is a short text that gives the user feedback, such as the reason why a key was
+//! refused, the name of a file that was written, or the model checker's answer.
+//!
+//! There is at most one notice at a time, and it stays on screen until the next key press or click.
+//! If it doesn't fit, ↑ and ↓ scroll it instead of clearing it.
+//!
+//! The text of a notice is drawn with the status lines below the cluster. If the notice also has a
+//! vote grid, that grid is shown in a popup.
 
 use super::input::Key;
 use crate::engine::narration::VoteGrid;
 
-/// The text of a notice, which ↑ and ↓ scroll if it doesn't fit. The default is no notice.
+/// The current notice and its scroll position. The default value means that there is no notice.
 #[derive(Default)]
 pub(crate) struct Notice {
     text: Option<String>,
-    /// The votes that the text is about, if it is the model checker's "No" to them.
+    /// The grid of the votes that were asked about. Only the model checker's "No" to a `reach`
+    /// question can have one.
     unreachable_votes: Option<VoteGrid>,
     /// Whether the text says why an input was refused.
     is_rejection: bool,
@@ -42,8 +50,8 @@ impl Notice {
         self.text.as_deref()
     }
 
-    /// Returns the text without the lines that are scrolled out of view. The last line always
-    /// stays.
+    /// Returns the text without the lines that have been scrolled out of view. The last line is
+    /// always included.
     pub(super) fn scrolled_text(&self) -> Option<String> {
         let lines: Vec<_> = self.text()?.lines().collect();
         let first = self.lines_scrolled.min(lines.len().saturating_sub(1));
@@ -54,8 +62,8 @@ impl Notice {
         self.is_cut_off = is_cut_off;
     }
 
-    /// Scrolls by a line if `key` is ↑ or ↓ and the text doesn't fit. Returns whether it used
-    /// `key`.
+    /// Scrolls by one line if `key` is ↑ or ↓ and the text doesn't fit. Returns `true` if the key
+    /// was consumed.
     pub(super) fn scroll(&mut self, key: Key) -> bool {
         if self.text.is_none() || !self.is_cut_off && self.lines_scrolled == 0 {
             return false;

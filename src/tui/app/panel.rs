@@ -26,7 +26,7 @@ pub enum PanelTab {
 /// The requested size of the panel.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum PanelSize {
-    /// Shown only in a run, and only if the drawing of the cluster leaves enough space.
+    /// Shown only in free play, and only if the drawing of the cluster leaves enough space.
     #[default]
     Automatic,
     /// Shown even if the processes then have to be listed in tables instead of drawn as boxes.
@@ -35,10 +35,10 @@ pub enum PanelSize {
     Maximized,
 }
 
-/// How the panel fits on the screen, as the layout has found.
+/// How the panel fits on the screen, as determined by the layout.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct PanelFit {
-    /// Whether the screen has the panel even at [`PanelSize::Automatic`].
+    /// Whether the panel is visible even at [`PanelSize::Automatic`].
     pub is_shown_by_default: bool,
     /// Whether the log and vote grids are drawn above the panel, so the Log tab would repeat them.
     pub is_below_grids: bool,
@@ -67,7 +67,7 @@ impl PanelState {
         }
     }
 
-    /// Returns the tabs that are on offer.
+    /// Returns the tabs that the user can choose from.
     pub fn tabs(&self) -> Vec<PanelTab> {
         let mut tabs = PanelTab::VARIANTS.to_vec();
         tabs.retain(|tab| *tab != PanelTab::Log || !self.fit.is_below_grids);
@@ -104,7 +104,7 @@ impl PanelState {
         self.scroll
     }
 
-    /// Returns the panel as it is on a screen with this `fit`.
+    /// Returns a copy of this state for a screen with the given `fit`.
     #[must_use]
     pub const fn fitted(self, fit: PanelFit) -> Self {
         Self { fit, ..self }

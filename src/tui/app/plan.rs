@@ -5,29 +5,30 @@ use std::collections::BTreeMap;
 
 use crate::engine::sim::Action;
 
-/// The steps that are to follow the current state of a run.
+/// The steps to add after the current state of a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Plan {
     /// The actions that are applied right away, and are undone together.
     pub(crate) immediate: Vec<Action>,
     /// The actions that follow. The user steps through them one at a time.
     pub(crate) queued: Vec<Action>,
-    /// The texts to show at some of the steps, by the index of the step in `queued`.
+    /// The captions of the queued steps, keyed by the step's index in `queued`.
     pub(crate) captions: BTreeMap<usize, String>,
 }
 
 impl Plan {
-    /// Returns the plan in which all `actions` are applied right away.
+    /// Returns a plan in which all `actions` are applied right away.
     pub(crate) fn immediate(actions: Vec<Action>) -> Self {
         Self { immediate: actions, ..Self::default() }
     }
 
-    /// Returns the plan in which the user steps through all `actions`.
+    /// Returns a plan in which the user steps through all `actions`.
     pub(crate) fn queued(actions: Vec<Action>) -> Self {
         Self { queued: actions, ..Self::default() }
     }
 
-    /// Returns the plan in which the first `count` of `actions` are applied right away.
+    /// Returns a plan in which the first `count` of `actions` are applied right away, and the rest
+    /// are queued.
     pub(crate) fn split_at(mut actions: Vec<Action>, count: usize) -> Self {
         Self { queued: actions.split_off(count.min(actions.len())), ..Self::immediate(actions) }
     }

@@ -1,8 +1,10 @@
-//! Plans a takeover in which the two leaders want different commands, so that `pmax` matters.
+//! Plans a takeover in which two leaders have different proposals for one slot, so that `pmax`
+//! matters.
 //!
-//! Left alone, every replica proposes the same command for a slot, and to every leader. Here each
-//! of two commands reaches only one replica and one leader, because its other copies are dropped.
-//! If the cluster lacks two up-to-date replicas, the commands are handed to the leaders directly.
+//! Normally, every replica proposes the same command for a slot, and sends that proposal to every
+//! leader. In this plan, each of two commands reaches only one replica and one leader, because its
+//! other copies are dropped. If the cluster doesn't have two up-to-date replicas, the commands are
+//! proposed to the leaders directly.
 
 use itertools::Itertools;
 
@@ -14,15 +16,17 @@ use crate::engine::sim::{
 };
 use crate::engine::timeline::{RunTree, run_until_idle};
 
-/// A takeover in which `pmax` makes the new leader, the *rival*, give up its own command.
+/// A takeover in which `pmax` makes the new leader, the *rival*, replace its own proposal with the
+/// old leader's.
 #[derive(Clone, Debug)]
 pub(crate) struct RivalCommands {
-    /// The slot that both leaders want.
+    /// The slot for which both leaders have a proposal.
     pub(crate) slot: Slot,
-    /// The active leader, whose command gets a single vote, and then the rival.
+    /// The two leaders. The first is the active leader, whose command gets a single vote, and the
+    /// second is the rival.
     pub(crate) contenders: [Contender; 2],
-    /// The steps that give the leaders their commands are applied right away. The user then steps
-    /// through the single vote and the rival's phase 1.
+    /// The steps of the takeover. Those that give the leaders their commands are applied right
+    /// away. The user then steps through the single vote and the rival's phase 1.
     pub(crate) plan: Plan,
 }
 
@@ -50,7 +54,7 @@ pub(crate) enum RivalCommandsError {
     /// The active leader can't get the first vote.
     #[error("{0} can't reach an acceptor")]
     NoVoter(LeaderId),
-    /// Neither the replicas nor a direct proposal can bring the commands to the leaders.
+    /// The commands can't be proposed to the leaders, either through the replicas or directly.
     #[error("this run needs a client, two up-to-date replicas, and room for more steps")]
     NoProposals,
 }
@@ -85,9 +89,9 @@ impl RivalCommands {
         let (run, contenders) = after_proposals.ok_or(RivalCommandsError::NoProposals)?;
         let mut plan = Plan::immediate(run.actions().split_off(start.step_number() as usize));
 
-        // The rival must hear from the voter. `plan_preemption` delivers the rival's p1a first to
-        // the acceptors whose replies the old leader still awaits, so the voter's p2b is left in
-        // flight.
+        // Queue the vote, but leave the voter's p2b in flight. The rival must learn of the vote,
+        // and `plan_preemption` delivers the rival's p1a first to the acceptors that the old leader
+        // is still waiting for.
         let mut world = run.world().clone();
         let p2a =
             world.network().find_on_link(leader, voter, |message| message.slot() == Some(slot));
@@ -151,13 +155,15 @@ fn propose_directly(mut run: RunTree, slot: Slot, leaders: [LeaderId; 2]) -> Opt
     Some(run)
 }
 
-/// Returns the acceptor that casts the single vote: the first one that both leaders reach.
+/// Returns the acceptor that casts the single vote. If possible, this is the first acceptor that
+/// both leaders can reach.
 fn pick_voter(world: &World, leader: LeaderId, rival: LeaderId) -> Option<AcceptorId> {
     let reached_by_leader =
         world.current_acceptors().filter(|acceptor| world.can_exchange_messages(leader, acceptor));
     let reached_by_both =
         reached_by_leader.filter(|acceptor| world.can_exchange_messages(rival, acceptor));
-    // If no acceptor is reached by both leaders, the rival won't hear of the vote.
+    // If there is no such acceptor, use one that only the active leader can reach. The rival then
+    // won't learn of the vote.
     reached_by_both.iter().next().or(reached_by_leader.iter().next())
 }
 
