@@ -25,7 +25,7 @@ pub enum AppCommand {
     GoToStep(u32),
     /// Go to this node of the run's tree, which may be on another branch.
     GoToRunTreeNode(TreeNodeId),
-    /// Go to this page of the lesson, from 1.
+    /// Go to the lesson's page with this 1-based number.
     GoToPage(usize),
 
     /// Apply these actions at once, to be undone together.
@@ -85,7 +85,7 @@ pub enum AppCommand {
     AskToEraseLessonWork,
     /// Erase the student's work in the open lesson, and go to its start.
     EraseLessonWork,
-    /// Open one page of a lesson (from 1) on its own, as an FAQ entry.
+    /// Open the lesson's page with this 1-based number on its own, as an FAQ entry.
     OpenFaqEntry(Arc<Lesson>, usize),
     /// Open the saved run with this file stem.
     OpenSavedRun(String),
@@ -101,7 +101,8 @@ pub enum AppCommand {
     Search(DescribedGoal),
     /// Replay the run with all bugs disabled, from the first step that a bug affected.
     ReplayWithoutBug,
-    /// Open the counterexample of the bug that was switched on last.
+    /// Open the counterexample of the bug that was switched on last. If no bug is on, open the
+    /// counterexample for unsafe quorums.
     Counterexample,
 
     /// Show the next panel.
@@ -131,11 +132,11 @@ pub enum Move {
     Step,
     /// Confirm the selection. If nothing is selected, this acts as [`Self::Step`].
     Confirm,
-    /// Page Down, which a presenter's clicker sends. Like [`Self::Step`], but doesn't wait for the
-    /// answer to a question.
+    /// Act like [`Self::Step`], but don't wait for the answer to a question. This is Page Down,
+    /// which a presenter's clicker sends.
     ClickerNext,
-    /// Page Up, the reverse of [`Self::ClickerNext`]. In a run, it goes back one step, and a fault
-    /// stays ahead to be replayed.
+    /// Go back one step, but keep that step for replaying even if it is a fault, which
+    /// [`Self::Back`] would undo. This is Page Up, which a presenter's clicker sends.
     ClickerBack,
     /// Go back one step, or undo a change such as a fault. In a menu, decrease a value.
     Back,
@@ -145,8 +146,8 @@ pub enum Move {
     NextMilestone,
     /// Go to the previous milestone of a run, or the previous page of a lesson.
     PreviousMilestone,
-    /// Deliver the message, or pick the item, that has this digit. A click on a choice can pass a
-    /// number above 9.
+    /// Deliver the message, or pick the item, that has this digit. The number can be greater than 9
+    /// if the user has clicked on a choice.
     Digit(u8),
     /// Select the previous item.
     Up,
@@ -214,12 +215,12 @@ pub struct TargetedCommand {
     pub(crate) targets: Targets,
 }
 
-/// The things that a [`TargetedCommand`] can be applied to, and the result of picking one.
+/// The kind of target that a [`TargetedCommand`] takes, and what happens when the user picks one.
 #[derive(Debug)]
 pub(crate) enum Targets {
     Nodes(NodeTargets),
     Messages {
-        /// The label of Enter in the prompt.
+        /// The label of Enter in the key bar while the prompt is open.
         enter_label: &'static str,
         action: fn(&World, Envelope) -> Result<Action, ImpossibleChange>,
     },
@@ -325,7 +326,8 @@ pub enum ClickTarget {
     Key(Key),
     /// A row of the open menu, by 0-based index.
     Row(usize),
-    /// A numbered choice in a lesson, from 10 up. Choices 1 to 9 are a [`Self::Key`].
+    /// A lesson's choice whose number is 10 or higher. A click on one of the choices 1 to 9 is
+    /// reported as a [`Self::Key`].
     Choice(u8),
     /// A tab of the panel.
     Tab(PanelTab),

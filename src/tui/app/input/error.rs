@@ -9,7 +9,8 @@ use crate::lesson::ActionNotAllowed;
 
 /// A rejected input. Its message is shown to the user.
 ///
-/// `<kbd>…</kbd>` marks a key. The app drops the tags or, on a phone, names the key's button.
+/// In a message, `<kbd>…</kbd>` marks a key. The app replaces it with the key's name or, on a
+/// phone, with the label of the key's button.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InputError {
     // Keys.
@@ -167,7 +168,8 @@ pub(crate) enum InputError {
 }
 
 impl InputError {
-    /// Returns the error for a key that needs a message, if the screen shows none of `world`.
+    /// Returns the error for a key that needs a message when no message is on screen. The error
+    /// says whether `world` has no messages in flight or they are only hidden.
     pub(crate) fn no_message_on_screen(world: &World) -> Self {
         match world.network().all_copies().next() {
             Some(_) => Self::MessagesAreHidden,

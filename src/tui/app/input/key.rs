@@ -74,8 +74,8 @@ impl Key {
     /// The space bar.
     pub const SPACE: Self = Self::Char(' ');
 
-    /// Returns the ASCII twin of a full-width form, such as `?` for `？`. Chinese and Japanese input
-    /// methods send those.
+    /// Converts a full-width character to its ASCII equivalent, such as `？` to `?`, and returns any
+    /// other key unchanged. Chinese and Japanese input methods send full-width characters.
     pub(crate) fn to_half_width(self) -> Self {
         match self {
             Self::Char('\u{3000}') => Self::SPACE,
@@ -87,7 +87,8 @@ impl Key {
         }
     }
 
-    /// Translates a `word` from a shell or Vim into our key: `exit` becomes `q`, for example.
+    /// Returns the key that corresponds to `word`, a command from a shell or from Vim. For example,
+    /// `exit` corresponds to `q`.
     pub fn for_shell_or_vim_word(word: &str) -> Option<Self> {
         match word.to_lowercase().as_str() {
             "help" | "h" | "?" => Some(Self::Char('?')),

@@ -1,8 +1,8 @@
-//! The table of key bindings, which the help and the fault menu list, and the [`KeyHint`]s of the
-//! *key bar*, the bottom row of the screen.
+//! The table of key bindings, and the [`KeyHint`]s that make up the *key bar* in the bottom row of
+//! the screen. The help and the fault menu are built from the same table.
 //!
-//! Notices and status lines mark each key, as in `Press <kbd>g</kbd>`. `replace_keys` turns that
-//! into `Press g` or, on a phone, names the key's button.
+//! Notices and status lines mark up each key, as in `Press <kbd>g</kbd>`. `replace_keys` replaces
+//! the markup with the key's name or, on a phone, with the label of the key's button.
 
 use std::sync::LazyLock;
 
@@ -25,7 +25,8 @@ pub struct KeyBinding {
     pub group: KeyGroup,
     /// The short label shown in the key bar.
     pub label: &'static str,
-    /// The description in the help and the fault menu. If empty, the row above describes both keys.
+    /// The description in the help and the fault menu. If it is empty, this key shares the
+    /// description of the previous row.
     pub help: &'static str,
 }
 
@@ -45,8 +46,9 @@ pub static BINDINGS: LazyLock<Vec<KeyBinding>> = LazyLock::new(|| {
         .collect()
 });
 
-/// Returns the rows of the help: the keys as text, and the binding that describes them. The text is
-/// `+ =` for two keys that share a description, and `f w` for a key inside the fault menu.
+/// Returns the rows of the help. Each row has the text for its keys, and the binding that describes
+/// them. For example, the text is `+ =` for two keys that share a description, and `f w` for a key
+/// that works only in the fault menu.
 pub fn key_help_rows() -> impl Iterator<Item = (String, &'static KeyBinding)> {
     BINDINGS.chunk_by(|_, next| next.help.is_empty()).map(|rows| {
         let keys = match (rows, rows[0].scope) {
@@ -200,7 +202,8 @@ impl KeyHint {
         Self { label: label.into(), ..Self::new(command) }
     }
 
-    /// Creates a hint for a key that stands for `command` only in one menu.
+    /// Creates a hint for a key that runs `command` only within one menu, and is not bound to it in
+    /// the binding table.
     pub(crate) fn shortcut(key: Key, label: &str, command: AppCommand) -> Self {
         Self {
             command,
@@ -235,15 +238,15 @@ impl KeyHint {
         self
     }
 
-    /// Returns the key that a click on the hint sends, or `None` for the hints of the digits and of
-    /// ↑.
+    /// Returns the key that a click on the hint sends. Returns `None` for the hints `1-9` and `↑↓`,
+    /// because each of them represents several keys.
     pub fn key_sent_on_click(&self) -> Option<Key> {
         let is_range = matches!(self.command, AppCommand::Move(Move::Digit(_) | Move::Up));
         (!is_range).then_some(self.key)
     }
 }
 
-/// What the user operates the program with.
+/// The kind of device that the user gives input with.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum InputDevice {
     /// A keyboard, or a screen on which the key bar can be clicked.

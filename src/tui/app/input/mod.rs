@@ -1,7 +1,7 @@
-//! What the user can ask for, and by which key.
+//! The commands that the user can give the app, and the keys that are bound to them.
 //!
-//! An [`AppCommand`] is the meaning of a key or a click, and `keymap` is the table that binds the
-//! keys. Nothing here runs an app command, and only the [`TypoGuard`] holds state.
+//! An [`AppCommand`] is the meaning of a key or a click, and `keymap` has the table of key
+//! bindings. Nothing here runs an app command, and only the [`TypoGuard`] holds state.
 
 mod command;
 mod error;

@@ -21,8 +21,11 @@ pub struct OptionsMenuValues {
 }
 
 impl OptionsMenuValues {
-    /// Returns these values with what follows from them, such as the standby that a reconfiguration
-    /// needs. The menu's draft leaves that out, so it is gone as soon as its cause is.
+    /// Returns a copy of these values with the changes that they imply, such as the standby
+    /// acceptors that a reconfiguration needs.
+    ///
+    /// The menu doesn't store these implied changes in its draft. They therefore disappear as soon
+    /// as the user reverts the option that caused them.
     pub(crate) fn with_consequences(&self) -> Self {
         let mut values = self.clone();
         let Cluster { acceptors, clients, .. } = self.cluster;
@@ -37,7 +40,8 @@ impl OptionsMenuValues {
         };
         values.cluster.standby = values.cluster.standby.max(needed_standby);
         let (count, majority) = (u32::from(acceptors), u32::from(acceptors / 2 + 1));
-        // `None` stands for a majority, which also replaces a size that is too large.
+        // Reset a quorum size to `None`, which means a majority, if it equals a majority or exceeds
+        // the number of acceptors.
         for size in [&mut values.protocol.phase1_quorum, &mut values.protocol.phase2_quorum] {
             size.take_if(|size| *size > count || *size == majority);
         }

@@ -266,7 +266,8 @@ impl TargetedCommand {
         nodes.sort_by_key(|&node| {
             let rank = active_or_scouting_leader(world, node)
                 .map(|leader| (leader.active, leader.ballot_num));
-            // An election is most interesting for a leader that is not in charge.
+            // For an election, list the leaders that are already active or in phase 1 last, because
+            // an election is more interesting for any other leader.
             let needs_no_election = *self == ELECT && rank.is_some();
             (needs_no_election, Reverse(rank), is_client(node), leader_on(node).is_err())
         });
@@ -286,19 +287,19 @@ pub(crate) fn isolation_action(
     Ok(action_to_also_cut(world, links))
 }
 
-/// Returns `true` if preempted leaders retry at once: by the protocol's option, as in Figure 7 of
-/// the PMMC paper, or by the back-off of timed mode.
+/// Returns `true` if preempted leaders retry at once. The cause can be either the protocol option
+/// `on_preempted` (as in Figure 7 of the PMMC paper) or the back-off setting of timed mode.
 pub(crate) fn is_duel_on(run: &RunTree) -> bool {
     let has_no_back_off =
         run.clock().is_some_and(|clock| clock.settings().back_off == BackOff::AtOnce);
     has_no_back_off || run.world().context().options.on_preempted == OnPreempted::Rescout
 }
 
-/// Plans the start of a duel or, if one is on, its end.
+/// Plans the steps that start a duel, or that end the duel if one is in progress.
 ///
-/// Once two leaders have a command to propose, the duel needs no further help: by default, an
-/// election's messages are delivered before the other leader's p2a messages. With a slow leader, or
-/// with the random delays of timed mode, a p2a may get through.
+/// Once two leaders have a command to propose, the duel continues by itself, because the default
+/// schedule delivers an election's messages before the other leader's p2a messages. A p2a may still
+/// get through if a leader is slow, or with the random delays of timed mode.
 pub(crate) fn plan_duel_toggle(run: &RunTree) -> Result<Plan, ImpossibleChange> {
     let (state, world) = (run.state(), run.world());
     if is_duel_on(run) {
@@ -323,12 +324,13 @@ pub(crate) fn plan_duel_toggle(run: &RunTree) -> Result<Plan, ImpossibleChange> 
     } else {
         actions.push(submit_new_command(world).ok_or(ImpossibleChange::CannotStartDuel)?);
     }
-    // Proposals reach `first` before `second`, so `first` is the earlier to send a p2a. Give
-    // `first` the lower ballot, so that the acceptors reject that p2a. It must still be above all
-    // earlier ballots. Otherwise `first` would be rejected, retry, and end up above `second`.
+    // Give `first` the lower ballot. Proposals reach `first` before `second`, so `first` sends the
+    // first p2a, and the acceptors must reject that message. The ballot must still be higher than
+    // all earlier ballots. Otherwise, `first` would be rejected, would retry, and would end up with
+    // a higher ballot than `second`.
     let in_charge = world.current_leader().filter(|leader| leader.id == first);
     let seqnum = match in_charge {
-        // `second` has the higher id, so it wins within the round of `first`.
+        // Reuse the round of `first`. `second` has the higher id, so its ballot is still higher.
         Some(leader) if !world.leader_state(second).has_scouted => leader.ballot_num.seqnum,
         Some(_) | None => first_unused_round(world),
     };
@@ -337,15 +339,17 @@ pub(crate) fn plan_duel_toggle(run: &RunTree) -> Result<Plan, ImpossibleChange> 
     }
     actions.push(Action::StartElectionWith(Ballot { seqnum, leader: second }));
     let mut plan = Plan::immediate(actions);
-    // A p2a that is already in flight would be delivered before the new p1a messages, and the slot
-    // would be decided. Queue the p1a messages ahead of it, unless the clock picks the steps.
+    // Queue the deliveries of the new p1a messages. Otherwise, a p2a that is already in flight
+    // would be delivered first, and the slot would be decided. In timed mode, nothing is queued,
+    // because the clock picks the steps.
     if unchosen_proposal.is_some() && run.clock().is_none() {
         plan.queued = p1a_deliveries(world.clone(), &plan.immediate, second);
     }
     Ok(plan)
 }
 
-/// Returns the lowest round (a ballot's `seqnum`) above those of all elections so far.
+/// Returns the lowest round (a ballot's `seqnum`) that is higher than the round of every election
+/// so far.
 pub(crate) fn first_unused_round(world: &World) -> u32 {
     let leaders = world.leaders().iter().filter(|leader| leader.state.has_scouted);
     let promises = world.acceptors().iter().filter_map(|acceptor| acceptor.state.ballot_num);
@@ -355,7 +359,8 @@ pub(crate) fn first_unused_round(world: &World) -> u32 {
 
 /// Returns the deliveries of the p1a messages that `leader` has in flight after `actions`.
 fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec<Action> {
-    // An action that fails here fails again, with its reason, when the plan is applied.
+    // Ignore errors here. The same action fails again when the plan is applied, and its error is
+    // reported then.
     _ = actions.iter().try_for_each(|action| world.apply(action).map(drop));
     let ballot = world.leader_state(leader).ballot_num;
     let Some(scout) = world.leader_state(leader).scouts.get(&ballot) else {
@@ -370,8 +375,8 @@ fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec
     in_order_to_ask(&world, scout, receivers).map(p1a_to).map(Action::Deliver).collect()
 }
 
-/// Returns the first slot that has a proposal but no chosen command, with that proposal. Only the
-/// proposals of `leaders`, and of the replicas that can reach both of them, count.
+/// Returns the first slot that has a proposal but no chosen command, together with that proposal.
+/// It considers only the proposals of `leaders` and of the replicas that can reach both leaders.
 fn first_unchosen_proposal(state: &State, leaders: [LeaderId; 2]) -> Option<(Slot, CommandId)> {
     let world = &state.world;
     let of_leaders = leaders.map(|id| &world.leader_state(id).proposals);
@@ -396,7 +401,7 @@ fn submit_new_command(world: &World) -> Option<Action> {
     reaches_a_replica.then_some(Action::Submit(client, op))
 }
 
-/// Plans a takeover in which the two leaders want different commands.
+/// Plans a takeover in which two leaders have different proposals for one slot.
 pub(crate) fn plan_rival_commands(run: &RunTree) -> Result<RivalCommands, ImpossibleChange> {
     if run.world().context().has_reconfiguration_request() {
         return Err(ImpossibleChange::RivalCommandsAfterReconfiguration);

@@ -1,5 +1,5 @@
-//! Forgives keys that were pressed by mistake: says what the user probably meant, and keeps the
-//! rest of a mistyped sequence from changing the run.
+//! Handles keys that were pressed by mistake. This module tells the user what they probably meant,
+//! and keeps the rest of a mistyped sequence from changing the run.
 
 use super::command::AppCommand;
 use super::error::InputError;
@@ -12,14 +12,14 @@ use crate::engine::sim::CannotPreempt;
 pub(crate) enum TypoGuard {
     #[default]
     Off,
-    /// The `p` of `p L1` was refused, so no prompt has opened. The `L` would replace the reason with
-    /// an error of its own.
+    /// Ignores a node's name. For example, if the `p` of `p L1` is refused, no prompt opens. The
+    /// `L` would then cause another error, which would hide the reason for the refusal.
     AgainstTarget,
-    /// The user probably typed the `A` of `A1` where no name was expected. The `1` would
-    /// deliver a message, and an Enter after it would take a step.
+    /// Ignores a digit and Enter. The user has probably typed the `A` of `A1` where no name was
+    /// expected. The `1` would deliver a message, and an Enter after it would take a step.
     AgainstDigitAndEnter,
-    /// The user typed a target such as `A1`, which was picked or refused without waiting for Enter.
-    /// An Enter out of habit would take a step.
+    /// Ignores Enter. The user has typed a target such as `A1`, which the prompt accepted or
+    /// refused immediately. Pressing Enter out of habit would take a step.
     AgainstEnter,
 }
 
@@ -33,7 +33,7 @@ impl TypoGuard {
             InputError::NodeWithoutAction
             | InputError::KeyNeedsFaultMenu(_)
             | InputError::NameInsteadOfDigit => Self::AgainstDigitAndEnter,
-            // The `Q` of `c Q1` has been refused, and its `1` is yet to come.
+            // The prompt has refused the `Q` of `c Q1`, so ignore the `1` that is about to follow.
             InputError::IncompleteNodeName if matches!(self, Self::AgainstEnter) => {
                 Self::AgainstDigitAndEnter
             }
@@ -41,10 +41,10 @@ impl TypoGuard {
         }
     }
 
-    /// Returns `true` if `key` is to be ignored, and moves on to the guard for the key after it.
+    /// Returns `true` if `key` should be ignored, and updates the guard for the next key.
     pub(crate) const fn swallows(&mut self, key: Key, has_servers: bool) -> bool {
         let (is_ignored, next) = match (*self, key) {
-            // `S` is the key that saves, unless it can begin the name of a server.
+            // `S` is also the key for saving, so ignore it only if it could begin a server's name.
             (Self::AgainstTarget, Key::Char('S')) if has_servers => {
                 (true, Self::AgainstDigitAndEnter)
             }
@@ -67,7 +67,7 @@ impl TypoGuard {
     }
 }
 
-/// Returns the error for a `key` that is bound to nothing, with a guess at what was meant.
+/// Returns the error for an unbound `key`, with a guess at what the user meant.
 pub(crate) fn explain_unbound_key(key: Key, has_run: bool) -> InputError {
     let is_bound = |letter| AppCommand::from_key(Key::Char(letter)).is_some();
     match key {
@@ -84,7 +84,8 @@ pub(crate) fn explain_unbound_key(key: Key, has_run: bool) -> InputError {
 }
 
 /// Checks that the key of `command` works outside the fault menu. A key that belongs to that menu,
-/// such as `w` (wipe a disk), works only while `key_bar`, the bottom row of the screen, offers it.
+/// such as `w` (wipe a disk), works outside it only while the key bar shows that key. `key_bar`
+/// returns the key bar's current hints.
 pub(crate) fn check_key_scope(
     command: &AppCommand,
     has_run: bool,
