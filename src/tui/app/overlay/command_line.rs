@@ -10,21 +10,24 @@ use crate::engine::syntax::{parse_actions_rejecting_typos, parse_reach};
 use crate::tui::app::input::targeted_commands::leader_on;
 use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 
-/// What a line is typed for.
+/// The kind of text that a [`CommandLine`] asks for.
 pub(crate) enum LinePurpose {
     /// Actions, separated by semicolons.
     Actions,
-    /// A command for a client to submit. Enter submits this suggested request if nothing is typed.
+    /// A command for a client to submit. The field is the suggested request, which Enter submits if
+    /// the line is empty.
     Submit(ClientRequest),
-    /// A `reach` question for the model checker. Enter asks this example if nothing is typed.
+    /// A `reach` question for the model checker. The field is an example, which Enter submits if
+    /// the line is empty.
     Reach(String),
-    /// The caption of the current step. The line starts out as this text, the existing caption.
+    /// The caption of the current step. The field is the existing caption, which is the line's
+    /// initial text.
     Caption(String),
     /// The name to save the run under.
     Save {
-        /// The text that the line starts out as.
+        /// The line's initial text.
         text: String,
-        /// The name that Enter takes if nothing is typed, or `None` if the run has none.
+        /// The name that is used if the line is empty, or `None` if the run has no name yet.
         current_name: Option<String>,
     },
 }
@@ -37,7 +40,7 @@ pub struct CommandLine {
     /// The history, oldest first, followed by the new line. Edits to a recalled line are kept until
     /// the prompt closes.
     lines: Vec<String>,
-    /// The index in `lines` of the one that is being edited.
+    /// The index in `lines` of the line that is being edited.
     line_index: usize,
 }
 
@@ -173,7 +176,8 @@ impl CommandLine {
     }
 
     fn parse_line(&self, line: &str) -> Result<AppCommand, InputError> {
-        // Users may copy `:elect L1` from the documentation, where `:` is the key for this prompt.
+        // Strip a leading `:` from each statement. Users may copy `:elect L1` from the
+        // documentation, where the `:` is the key that opens this prompt.
         let statements = line.split(';').map(|statement| statement.trim_start_matches([':', ' ']));
         let line = &statements.filter(|statement| !statement.is_empty()).join("; ");
         if let Some(command) = Key::for_shell_or_vim_word(line).and_then(AppCommand::from_key) {

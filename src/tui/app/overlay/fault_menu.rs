@@ -13,7 +13,7 @@ use crate::tui::scene::SceneInput;
 pub struct FaultMenu {
     rows: Vec<(&'static KeyBinding, Option<String>)>,
     selected: usize,
-    /// What the open task allows, if there is one.
+    /// A sentence that says which moves the open task allows, or `None` outside a task.
     rule_of_task: Option<String>,
 }
 
@@ -32,7 +32,7 @@ impl FaultMenu {
         Self { rows: rows.collect(), selected: 0, rule_of_task }
     }
 
-    /// Returns each binding, with the reason why it is disabled, if it is.
+    /// Returns the listed bindings. A disabled binding comes with the reason why it is disabled.
     pub fn rows(&self) -> &[(&'static KeyBinding, Option<String>)] {
         &self.rows
     }

@@ -7,7 +7,8 @@ use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::help::HelpPage;
 use crate::tui::app::input::{AppCommand, InputError, Key};
 
-/// The current page of the help, and the menu or prompt to return to, if the help covers one.
+/// The current page of the help. If the help was opened from a menu or prompt, this also keeps that
+/// overlay, which reappears when the help closes.
 pub struct HelpScreen {
     page: HelpPage,
     covered: Option<Box<Overlay>>,

@@ -1,4 +1,4 @@
-//! Holds the open [`Overlay`] (a menu or prompt), and what overlays remember between uses.
+//! Holds the open [`Overlay`], and the state that outlives an overlay, such as the command history.
 
 use super::picker::PickerPosition;
 use super::reachability_search::SearchResult;
@@ -9,17 +9,18 @@ use crate::tui::scene::Scene;
 
 /// The open overlay, if there is one.
 ///
-/// An overlay closes as soon as it yields an app command, even one that then fails. It stays open
-/// after an error of its own, so that the user can correct their input.
+/// An overlay closes as soon as it returns an app command, even if that command then fails. If the
+/// overlay itself rejects an input, it stays open so that the user can correct the input.
 #[derive(Default)]
 pub(crate) struct OverlayHost {
     open: Option<Overlay>,
-    /// Why the open task will refuse whatever is picked in the overlay. It is open all the same, so
-    /// that the `3` of `d 3` doesn't deliver a message.
+    /// The reason why the open task will refuse any choice in this overlay, or `None` if some
+    /// choice is allowed. The overlay opens despite the refusal, so that the `3` of `d 3` doesn't
+    /// deliver a message.
     refusal: Option<String>,
     /// The lines entered on the command line, oldest first.
     command_history: Vec<String>,
-    /// The filter and selected row of the list of saved runs when the user asked to delete a run.
+    /// The position in the list of saved runs at the time when the user last asked to delete a run.
     position_in_saved_runs: PickerPosition,
 }
 
@@ -37,19 +38,21 @@ impl OverlayHost {
         self.refusal = None;
     }
 
-    /// Opens `overlay` for a move that the open task refuses for `reason`.
+    /// Opens `overlay`, and shows `reason` to explain why the open task will refuse any choice in
+    /// it.
     pub(crate) fn open_refused(&mut self, overlay: Overlay, reason: &InputError) {
         self.open(overlay);
         self.refusal = Some(reason.to_string());
     }
 
     fn refusal(&self) -> Option<&String> {
-        // The help may cover the overlay that is refused.
+        // Hide the refusal while the help covers the overlay that it applies to.
         self.refusal.as_ref().filter(|_| !matches!(self.open, Some(Overlay::Help(_))))
     }
 
-    /// Returns the [explanation](Overlay::explanation_lines) of the open overlay, if any. A refusal
-    /// replaces all of it but a prompt's question.
+    /// Returns the [explanation](Overlay::explanation_lines) of the open overlay, if any. If the
+    /// task refuses the overlay's move, the refusal replaces the explanation, except that a target
+    /// prompt keeps its question.
     pub(crate) fn explanation_lines(
         &self,
         device: InputDevice,
@@ -91,7 +94,8 @@ impl OverlayHost {
         };
         let result = overlay.handle_key(key);
         if result.is_err() && self.refusal().is_some() {
-            // Correcting the input would not help.
+            // Tell the user to close the overlay, because the task would refuse even a corrected
+            // input.
             return Err(InputError::OverlayIsOpen);
         }
         let Some(command) = result? else {
@@ -106,7 +110,8 @@ impl OverlayHost {
             }
             _ => {}
         }
-        // `Cancel` has closed the overlay. If it were passed on, it would close the side panel too.
+        // Don't return `Cancel`. It has already closed the overlay, and the app would also close
+        // the side panel.
         Ok(Some(command).filter(|command| *command != AppCommand::Cancel))
     }
 

@@ -1,4 +1,4 @@
-//! Builds the [`Overlay`] (a menu or prompt) that an app command opens.
+//! Builds the [`Overlay`] that an app command opens.
 
 use super::lists::faq::faq_picker;
 use super::lists::jump::jump_picker;
@@ -17,8 +17,8 @@ use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::{RunView, SceneInput};
 
-/// Returns the overlay of `menu`. `shows_outcome` is for the options menu: whether the screen says
-/// what the next step will lead to.
+/// Returns the overlay for `menu`. `shows_outcome` is the current value of the option that makes
+/// the "Next:" line say what the next step will lead to. Only the options menu uses it.
 pub(crate) fn overlay_for(
     menu: Menu,
     workspace: &Workspace,
@@ -66,7 +66,7 @@ pub(crate) fn overlay_for(
     })
 }
 
-/// Returns the prompt for the name of the run's file, with `path` in it.
+/// Returns the "Save as" prompt, filled in with `path` without its `.ron` extension.
 pub(crate) fn file_name_prompt(path: &str, workspace: &Workspace) -> Result<Overlay, InputError> {
     let to_name = |path: &str| path.strip_suffix(".ron").unwrap_or(path).to_owned();
     let text = to_name(path);
@@ -107,7 +107,8 @@ pub(crate) fn search_overlay(
 
 fn faq_overlay(workspace: &Workspace) -> Overlay {
     let frame = workspace.session().ok().and_then(Session::frame);
-    // While the student works on a question or task, related FAQ entries could give it away.
+    // Don't list the page's related FAQ entries during a question or task, because they could give
+    // away the answer.
     let frame = frame.filter(|frame| !frame.is_exercise());
     let related = frame.map_or(&[][..], |frame| &frame.page_spec().related_questions);
     Overlay::Picker(faq_picker(

@@ -1,5 +1,5 @@
-//! An *overlay* is a menu or prompt on top of the screen. At most one is open at a time, and it
-//! receives all keys. Esc closes it, and so does `q` unless the overlay has a text field.
+//! The [`Overlay`] type, which passes keys and clicks on to the open menu or prompt. Each kind of
+//! overlay has a submodule.
 
 mod command_line;
 mod fault_menu;
@@ -29,7 +29,14 @@ pub(super) use reachability_search::{SearchResult, suggested_goals};
 pub use target_prompt::TargetPrompt;
 pub use text_input::TextInput;
 
-/// A menu or prompt on top of a screen.
+/// An *overlay* is a menu or prompt that opens on top of the current screen, such as the help, the
+/// fault menu or the command line.
+///
+/// At most one overlay is open at a time. It receives the keys that would otherwise go to the
+/// screen below, and autoplay waits while it is open. An overlay never changes a run itself. When
+/// the user has made a choice, the overlay closes and returns an [`AppCommand`] for the app to run.
+///
+/// Esc closes an overlay without a choice. So does `q`, unless the overlay has a text field.
 pub enum Overlay {
     /// The help.
     Help(HelpScreen),
@@ -66,7 +73,8 @@ impl From<CommandLine> for Overlay {
 }
 
 impl Overlay {
-    /// Returns `true` if `?` opens the help from here. In a text field, it types a question mark.
+    /// Returns `true` if `?` opens the help from this overlay. In a text field, that key types a
+    /// question mark instead.
     fn offers_help(&self) -> bool {
         self.text_input().is_none() && !matches!(self, Self::Help(_))
     }
@@ -111,8 +119,8 @@ impl Overlay {
             (Self::Picker(picker), Key::PageUp | Key::PageDown) if picker.is_paged() => {
                 picker.handle_key(key)
             }
-            // A presenter's clicker sends only Page Up and Page Down, so these close an overlay
-            // too.
+            // Page Up and Page Down also close an overlay, because a presenter's clicker has no
+            // other keys.
             (_, Key::PageUp | Key::PageDown | Key::Esc)
             | (Self::Search(_), Key::SPACE | Key::Enter) => Ok(Some(AppCommand::Cancel)),
             (Self::Search(_), _) => Err(InputError::OverlayIsOpen),
@@ -207,7 +215,8 @@ impl Overlay {
     ) -> Vec<String> {
         match self {
             Self::Help(_) | Self::Picker(_) => Vec::new(),
-            // A tap runs a row at once, so there is no selected row to explain.
+            // On a phone, a tap runs a row's command at once, so there is no selected row to
+            // explain.
             Self::FaultMenu(menu) if device == InputDevice::Touch && !menu.rows().is_empty() => {
                 Vec::new()
             }

@@ -16,8 +16,8 @@ use crate::engine::wording::format_count;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Key, Move, OptionsMenuValues};
 
-/// The limits of the menu, which command-line flags can exceed. Servers with colocated roles have
-/// the acceptors' limit.
+/// The largest counts that the menu offers. Command-line flags can exceed them. With colocated
+/// roles, the number of servers is limited by `MAX_ACCEPTORS`.
 const MAX_ACCEPTORS: u8 = 9;
 const MAX_PER_OTHER_ROLE: u8 = 5;
 const MAX_STANDBY: u8 = 3;
@@ -56,13 +56,15 @@ impl OptionRow {
 pub struct OptionsMenu {
     selected: usize,
     original: OptionsMenuValues,
-    /// What the user has picked, [without its consequences](OptionsMenuValues::with_consequences).
+    /// The values that the user has picked, without the [changes that they
+    /// imply](OptionsMenuValues::with_consequences).
     draft: OptionsMenuValues,
     /// The run's quorums of phase 1 and phase 2, which a reconfiguration may have changed.
     current_quorums: [QuorumTally; 2],
-    /// Whether the run is timed, even in part, so that it can't be replayed in another cluster.
+    /// Whether any part of the run is timed. Such a run can't be replayed in another cluster.
     is_timed_anywhere: bool,
-    /// If picking a back-off has ended a duel in the draft, the back-off that was set during it.
+    /// The back-off setting to restore if the user resumes a duel that they have ended in the
+    /// draft. See [`back_off_row`].
     back_off_of_ended_duel: Option<BackOff>,
 }
 
@@ -102,7 +104,7 @@ impl OptionsMenu {
         match AppCommand::from_key(key) {
             Some(AppCommand::Move(Move::Up)) => self.move_selection(CycleDirection::Previous),
             Some(AppCommand::Move(Move::Down)) => self.move_selection(CycleDirection::Next),
-            // `Faster` and `Slower` stand for their keys here, `+` and `-`.
+            // `Faster` and `Slower` are matched only because their keys are `+` and `-`.
             Some(AppCommand::Move(Move::Forward | Move::Step) | AppCommand::Faster) => {
                 self.adjust_selected_option(CycleDirection::Next);
             }
@@ -310,8 +312,11 @@ fn delay_and_loss_rows(timing: &TimingSettings) -> Vec<OptionRow> {
     ]
 }
 
-/// In a duel, a preempted leader retries before any timeout, so the row reads "retry at once".
-/// Choosing another value ends the duel, and returning to this one brings it back.
+/// Returns the row for the back-off of timed mode.
+///
+/// In a duel, a preempted leader retries without waiting for a timeout, so the row shows "retry at
+/// once" regardless of the setting. Choosing another value ends the duel. Returning to "retry at
+/// once" resumes the duel and restores the earlier setting.
 fn back_off_row(options: &OptionsMenuValues) -> OptionRow {
     let shown = effective_back_off(options);
     let help = "A preempted leader retries at once, after a fixed timeout, or after one that \
@@ -405,11 +410,12 @@ fn stable_storage_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
     StableField::ALL.iter().copied().map(row).collect()
 }
 
-/// Returns the field of one option.
+/// A function that returns the field in which one option is stored.
 type OptionField<T> = fn(&mut OptionsMenuValues) -> &mut T;
 
-/// Returns a function that moves `field` to the next higher or lower of `presets`, if any. The
-/// value that the menu was opened with counts as a preset, so that there is a way back to it.
+/// Returns a function that sets `field` to the next higher or lower value in `presets`, if there is
+/// one. The value that the field had when the menu opened also counts as a preset, so that the user
+/// can return to it.
 fn preset_adjuster<T: Copy + Ord>(
     field: OptionField<T>,
     presets: impl Iterator<Item = T> + Clone,
@@ -424,7 +430,9 @@ fn preset_adjuster<T: Copy + Ord>(
         };
         let mut picked = menu.draft.clone();
         *field(&mut picked) = next.unwrap_or(shown);
-        // A standby that is there only for a reconfiguration must not stay in the draft as a pick.
+        // Keep the field's original value in the draft if that gives the same result as the new
+        // value. Otherwise, a standby that only a reconfiguration needs would be stored as the
+        // user's own choice, and would remain after the reconfiguration is turned off.
         *field(&mut menu.draft) = original;
         if menu.draft.with_consequences() != picked.with_consequences() {
             menu.draft = picked;
@@ -443,8 +451,8 @@ fn acceptor_count_adjuster() -> impl Fn(&mut OptionsMenu, CycleDirection) {
     preset_adjuster(|values| &mut values.cluster.acceptors, 1..=MAX_ACCEPTORS)
 }
 
-/// Returns a function that adjusts the number of leaders or replicas. With colocated roles, that
-/// follows from the number of acceptors.
+/// Returns a function that adjusts the number of leaders or replicas. With colocated roles, those
+/// numbers equal the number of acceptors, so the function adjusts the acceptors instead.
 fn role_count_adjuster(count: OptionField<u8>) -> impl Fn(&mut OptionsMenu, CycleDirection) {
     move |menu, direction| {
         if menu.draft.cluster.is_colocated {

@@ -7,7 +7,8 @@ use crate::lesson::format::escape_markdown;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 
-/// The number of entries by which Page Up and Page Down move. That many fit on any screen.
+/// The number of entries by which Page Up and Page Down move the selection. That many entries fit
+/// on any screen.
 const PAGE_LENGTH: usize = 15;
 /// The largest number of entries that are listed for a question.
 const MAX_MATCHES_FOR_QUESTION: usize = 8;
@@ -62,7 +63,7 @@ pub struct PickerEntry {
     pub folder: Option<String>,
     /// The result of picking the entry, or `None` if it is a folder.
     command: Option<AppCommand>,
-    /// Further keys that work while the entry is selected.
+    /// Additional keys that work while the entry is selected.
     shortcuts: Vec<KeyHint>,
 }
 
@@ -136,8 +137,8 @@ impl PickerEntry {
             || self.phrasings.iter().any(|text| normalize(text) == query)
     }
 
-    /// Returns the text by which the filter finds the entry. A folder has none, but its label
-    /// counts as text of each entry in it.
+    /// Returns the text that the filter searches for this entry. A folder's document is empty, but
+    /// its label is part of the document of each entry in the folder.
     fn document(&self) -> Document {
         if self.is_folder() {
             return Document::new(&[]);
@@ -195,8 +196,8 @@ impl Picker {
         self
     }
 
-    /// Returns all entries, whether or not they match the filter, except one that is made from the
-    /// typed text.
+    /// Returns all entries, whether or not they match the filter. An entry that was built from the
+    /// typed text, such as "Step 12", is not included.
     pub fn permanent_entries(&self) -> &[PickerEntry] {
         match self.filter {
             Some(_) => &self.entries[..self.documents.len()],
@@ -209,7 +210,8 @@ impl Picker {
         self.selected
     }
 
-    /// Returns `true` if the list is read like a document: on the whole screen, and page by page.
+    /// Returns `true` if the list fills the screen, and Page Up and Page Down scroll it instead of
+    /// closing it.
     pub const fn is_paged(&self) -> bool {
         self.is_paged
     }
@@ -223,7 +225,7 @@ impl Picker {
         self.filter.as_ref()
     }
 
-    /// Restores `position`. If its row is gone, selects the last one.
+    /// Restores `position`. If its row no longer exists, selects the last row.
     pub(super) fn with_position(mut self, position: &PickerPosition) -> Self {
         self.edit_input(|filter| filter.set_text(&position.filter));
         let last_row = self.visible_indices().len().saturating_sub(1);
@@ -264,7 +266,8 @@ impl Picker {
         !self.matches.is_empty()
     }
 
-    /// Returns the heading of the list: its title, unless a question was typed or nothing matches.
+    /// Returns the heading of the list. This is its title, unless nothing matches the filter or the
+    /// user has typed a question.
     pub fn heading(&self) -> &str {
         if self.has_unmatched_filter() && self.entries.iter().any(PickerEntry::is_folder) {
             "No match. Try other words, or browse"
@@ -294,7 +297,8 @@ impl Picker {
     }
 
     /// Returns the Markdown that describes the selected entry. In the FAQ, the text begins with the
-    /// entry's question, so that a "No" isn't taken as the reply to the question that was typed.
+    /// entry's own question. Otherwise, a "No" could be mistaken for the answer to the question
+    /// that the user typed.
     pub fn selected_detail(&self) -> String {
         let Some(entry) = self.selected_entry() else {
             return String::new();
@@ -345,7 +349,8 @@ impl Picker {
         Ok(None)
     }
 
-    /// Returns the app command of the entry in `row`. If it is a folder, toggles it instead.
+    /// Returns the app command of the entry in `row`. If the entry is a folder, expands or
+    /// collapses it and returns `None`.
     pub(super) fn activate_row(&mut self, row: usize) -> Option<AppCommand> {
         let index = *self.visible_indices().get(row)?;
         if self.entries[index].is_folder() {
@@ -362,8 +367,8 @@ impl Picker {
         self.selected = self.visible_indices().partition_point(|&other| other < index);
     }
 
-    /// Calls `edit` with the filter, if there is one, and selects the best match if its text has
-    /// changed. A leading space doesn't count.
+    /// Calls `edit` with the filter, or returns `None` if the list has no filter. If the edit
+    /// changes more than leading whitespace, searches again and selects the best match.
     pub(super) fn edit_input<T>(&mut self, edit: impl FnOnce(&mut TextInput) -> T) -> Option<T> {
         let filter = self.filter.as_mut()?;
         let old_query = filter.text().trim_start().to_owned();
@@ -391,8 +396,8 @@ impl Picker {
     }
 
     fn apply_filter(&mut self, query: &str) {
-        // Remove the entry that `entry_from_typed_text` made for the previous text. It has no
-        // document.
+        // Remove the entry that `entry_from_typed_text` built for the previous text. It is the only
+        // entry without a document.
         self.entries.truncate(self.documents.len());
         self.matches = self.matching_entries(query);
         if let Some(entry) = self.entry_from_typed_text.and_then(|build| build(query.trim())) {

@@ -17,7 +17,8 @@ const PREFIX_WEIGHT: f32 = 0.3;
 /// Scales down the score of an entry that should rank below others that match about as well.
 pub(super) const LOWER_RANK_WEIGHT: f32 = 0.7;
 
-/// Words that say nothing about the subject of a question. `s` and `t` are left from contractions.
+/// Words that say nothing about the subject of a question. `s` and `t` are the leftovers of
+/// contractions such as "what's" and "can't".
 const STOP_WORDS: &str = "a about an and are as at be been by can could did do does for from had \
     actually happen happens has have how i if in is it its just me mean means my \
     need needs of on or paxos really s should so t that the their them then there they this to \
@@ -52,7 +53,7 @@ struct Term {
     word: Word,
     /// Our term for the word, such as "leader" for "proposer".
     synonym: Option<&'static str>,
-    /// Whether nothing follows the word, so that it may be the beginning of a longer one.
+    /// Whether the word is at the very end of the query, so that the user may still be typing it.
     is_unfinished: bool,
 }
 
@@ -118,8 +119,8 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
         .collect()
 }
 
-/// Returns the distinct words of `query` other than stop words. If there are only stop words,
-/// returns those, because `a` may be the beginning of `acceptor`.
+/// Returns the distinct words of `query`, without stop words. If the query has only stop words,
+/// they are kept, because `a` may be the beginning of `acceptor`.
 fn query_terms(query: &str) -> Vec<Term> {
     let mut terms: Vec<Term> = split_words(query, 1.0)
         .into_iter()
@@ -150,10 +151,10 @@ fn synonym_of(word: &str) -> Option<&'static str> {
 fn split_words(text: &str, weight: f32) -> Vec<Word> {
     let text =
         text.to_lowercase().replace("phase 1", "phase phase1").replace("phase 2", "phase phase2");
-    // The first half of `no-op` must not match the word "no".
+    // Keep `no-op` as one word, so that its first half doesn't match the word "no".
     let text = text.replace("no-op", "noop");
     let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
-    // A search for `▾` must find the help's legend, which has that shape only as part of `2▾`.
+    // Make each shape a word of its own, so that a search for `▾` finds the legend's entry `2▾`.
     words.extend(text.matches(is_geometric_shape));
     for chunk in text.split(|char| !is_word_char(char) && char != '.') {
         let chunk = chunk.trim_end_matches('.');
@@ -188,7 +189,7 @@ const fn is_geometric_shape(char: char) -> bool {
 }
 
 fn stem_of(word: &str) -> String {
-    // The stemmer would reduce "commander" to "command", which is another thing in Paxos.
+    // The stemmer would reduce "commander" to "command", which means something else in Paxos.
     if word.starts_with("commander") {
         return "commander".to_owned();
     }

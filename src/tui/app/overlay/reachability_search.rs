@@ -1,9 +1,9 @@
 //! Asks the model checker "Can it happen that…?", and turns its verdict into a text or a run.
 //!
-//! The user picks a suggested goal, or enters a `reach` question about the acceptors' pvalues. With
-//! dotted ballots such as `1.0`, the question is about the run on screen. If the question has
-//! ballots such as `3`, or names a leader that this run lacks, the search makes a *fresh start* in
-//! a new cluster.
+//! The user picks a suggested goal, or enters a `reach` question about the acceptors' pvalues. A
+//! question with dotted ballots, such as `1.0`, is about the run on screen. If the question has
+//! whole-number ballots, such as `3`, or names a leader that the run doesn't have, the search
+//! starts from a new cluster instead. This is called a *fresh start*.
 
 use itertools::{Itertools, chain};
 
@@ -19,7 +19,7 @@ use crate::tui::app::SEARCH_STEPS_PER_TIME_SLICE;
 use crate::tui::app::input::DescribedGoal;
 use crate::tui::app::plan::Plan;
 
-/// Goals are suggested for this many of the newest commands.
+/// The maximum number of commands for which goals are suggested. The newest commands are used.
 const MAX_SUGGESTED_COMMANDS: usize = 3;
 
 /// A search for a run that reaches a goal, from the current state or from a fresh start. It works
@@ -37,8 +37,8 @@ pub struct ReachabilitySearch {
 pub(crate) enum SearchResult {
     /// The goal is reachable: the steps of `plan` lead to it from the current state of `run`.
     Run { verdict: String, title: String, run: Box<RunTree>, plan: Plan },
-    /// There is no run to show. The `text` has the question and the verdict. After a "No" to a
-    /// `reach` question, `votes` has the votes that the verdict is about.
+    /// There is no run to show. `text` contains the question and the verdict. If the verdict is a
+    /// "No" to a `reach` question, `votes` may have a grid of the votes that were asked about.
     Answer { text: String, votes: Option<VoteGrid> },
 }
 
@@ -150,18 +150,20 @@ impl ReachabilitySearch {
 
     fn result_with_run(&self, actions: Vec<Action>, verdict: VerdictText) -> SearchResult {
         let goal = &self.described_goal.text;
-        // The verdict disappears once the user takes a step, so each of its lines is repeated as
-        // the caption of the step that it describes.
+        // The verdict disappears once the user takes a step, so repeat each of its lines about a
+        // ballot as the caption of the step that the line describes.
         let mut plan = Plan::queued(actions);
         plan.captions.extend(verdict.ballot_lines.clone());
-        // The caption has no room for the votes of a `reach` question, but the acceptors show them.
+        // For a `reach` question, don't repeat the goal. Its votes don't fit in a caption, and the
+        // acceptors' boxes show them anyway.
         plan.append_to_last_caption(&match self.described_goal.reach_question {
             Some(_) => {
                 format!("That is the state you asked about. {}", verdict.conclusions.join(" "))
             }
             None => format!("So it can happen that {goal}."),
         });
-        // The title stays on screen, so it must not look like the verdict of a later search.
+        // Phrase the title as a description of the run. It stays on screen, so it must not be
+        // mistaken for the verdict of a later search.
         let title = match &self.described_goal.reach_question {
             Some(reach_question) => format!("Run to {reach_question}"),
             None => format!("Run in which {goal}"),
@@ -209,7 +211,8 @@ pub(crate) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<Describe
             reach_question: None,
         })
         .collect();
-    // With a hidden bug, the student would get a "Yes" for what looks like correct Paxos.
+    // Don't offer this goal if the page hides a bug. The student would get a "Yes" for what looks
+    // like correct Paxos.
     if !view.hides_enabled_bug(world.context()) {
         goals.push(DescribedGoal {
             text: "two commands are chosen or decided for one slot".to_owned(),

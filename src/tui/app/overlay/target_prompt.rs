@@ -1,7 +1,8 @@
-//! The prompt that asks what to crash, drop or otherwise act on: a node, a message, or one *side*
-//! of a partition. The user picks a node by its name, and a message by the *digit* next to it. A
-//! *node* is a [`Machine`]: one process, or a server that hosts a replica, a leader and an
-//! acceptor.
+//! The prompt that asks for the target of a command such as "crash" or "drop". The target is a
+//! node, a message, or the set of nodes on one side of a partition.
+//!
+//! The user picks a node by typing its name, and a message by typing the
+//! [digit](crate::engine::timeline::Digits) next to it. In the code, a node is a [`Machine`].
 
 use std::collections::BTreeSet;
 
@@ -18,16 +19,16 @@ use crate::tui::scene::{SceneInput, Selection, displayed_messages, suggested_mes
 /// A [`TargetedCommand`] that is waiting for its target. The candidates are fixed when it opens.
 pub struct TargetPrompt {
     targeted_command: &'static TargetedCommand,
-    /// The candidates, if the target is a node or a side.
+    /// The candidates, if the target is a node or one side of a partition.
     nodes: Vec<Machine>,
     /// The candidates with their digits, if the target is a message.
     messages: Vec<(Envelope, Option<u8>)>,
-    /// The index of the candidate that Enter picks. There is none at first if a task leaves the
-    /// choice to the student, and none after a typo.
+    /// The index of the candidate that Enter picks. It is `None` after a typo. In a task, it may
+    /// also start as `None`, so that the student has to choose.
     selected: Option<usize>,
     /// Whether the question may name a node as an example. In a task, that could be the answer.
     may_suggest: bool,
-    /// The nodes of a side that have been picked so far, in that order.
+    /// The nodes that have been picked for one side of a partition, in the order of picking.
     side: Vec<Machine>,
     /// The part of a node's name that has been typed so far.
     partial_name: String,
@@ -45,7 +46,8 @@ impl TargetPrompt {
         let mut nodes = targeted_command.eligible_nodes(run.world());
         let is_in_task = scene_input.open_task().is_some();
         if is_in_task {
-            // The likeliest node comes first, so ↓ would give it away.
+            // Sort the nodes by name. `eligible_nodes` puts the most likely target first, so
+            // pressing ↓ would give away the answer.
             nodes.sort();
         }
         nodes.sort_by_key(|node| !view.shows_machine(*node));
@@ -90,7 +92,8 @@ impl TargetPrompt {
         }
     }
 
-    /// Returns the side that has been picked so far or, if it is empty, the selected node.
+    /// Returns the nodes that have been picked for a partition's side or, if there are none, the
+    /// selected node.
     fn selected_nodes(&self) -> BTreeSet<Machine> {
         if self.side.is_empty() {
             return self.selected_node().into_iter().collect();
@@ -138,7 +141,8 @@ impl TargetPrompt {
         Ok(None)
     }
 
-    /// Erases what was typed last. After `L0 A1`, that leaves L0 picked, and the `A` of a new name.
+    /// Erases the last character that was typed, even if it completed a node's name. For example,
+    /// after `L0 A1`, L0 stays picked and the partial name is `A`.
     fn erase_last_character(&mut self) {
         if self.partial_name.is_empty()
             && let Some(last) = self.side.pop()
@@ -207,8 +211,8 @@ impl TargetPrompt {
         self.pick_typed_node()
     }
 
-    /// Returns the first letter of the candidates' names if all share it, so that `1` can mean
-    /// `A1`.
+    /// Returns the letter that all candidates' names begin with, or `None` if they differ. This
+    /// lets the user type `1` for `A1`.
     fn common_first_letter(&self) -> Option<char> {
         let mut letters = self.nodes.iter().map(|node| node.to_string().remove(0));
         let first = letters.next()?;
@@ -266,8 +270,9 @@ impl TargetPrompt {
         vec![KeyHint::labeled(Move::Confirm, label), KeyHint::new(Move::Up)]
     }
 
-    /// Returns the question, and what Enter would do. `has_shared_label` says whether the picture
-    /// draws several messages under one label.
+    /// Returns the prompt's question, followed by a line that says what Enter would do if there is
+    /// a selection to confirm. `has_shared_label` says whether the picture draws several messages
+    /// under one label.
     pub(super) fn question_and_preview(
         &self,
         device: InputDevice,

@@ -1,5 +1,6 @@
-//! The entries of the FAQ: questions about the run on screen, and general questions, each of which
-//! opens a lesson's page. Searching the FAQ also finds the legend, the glossary and the lessons.
+//! The entries of the FAQ. Some are questions about the run on screen. The others are general
+//! questions, each of which opens a lesson's page. Searching the FAQ also finds the legend, the
+//! glossary and the lessons.
 
 use std::sync::Arc;
 
@@ -23,8 +24,8 @@ const SEARCH_GROUP: &str = "Model checker";
 /// Maximum number of slots listed under "Is anything chosen yet?". The newest are kept.
 const MAX_LISTED_SLOTS: usize = 5;
 
-/// Returns the FAQ picker. `scene_input` has the run on screen, if any, and the entries with
-/// `related_titles` are listed first.
+/// Returns the FAQ picker. `scene_input` describes the run on screen, if there is one. The entries
+/// whose titles are in `related_titles` are listed first.
 pub(crate) fn faq_picker(
     library: &ContentLibrary,
     scene_input: Option<&SceneInput<'_>>,
@@ -98,7 +99,8 @@ fn definition_entries(
     })
 }
 
-/// Returns an entry for `lesson`, and one for each of its pages that explains rather than asks.
+/// Returns an entry for `lesson`, and one for each of its pages that has text and is neither a
+/// question nor a task.
 fn lesson_entries(lesson: &Arc<Lesson>) -> Vec<PickerEntry> {
     let open = |number| AppCommand::OpenFaqEntry(Arc::clone(lesson), number);
     let Lesson { title, about, .. } = &**lesson;

@@ -45,7 +45,8 @@ fn page_picker(guide: &Guide) -> Picker {
     if guide.frames().iter().any(LessonFrame::shows_student_result) {
         entries.push(PickerEntry::new("Your result", Move::Last.into()));
     }
-    // A lecture has no result, but it does remember the answers that the class gave.
+    // Offer to erase the work even in a lecture, which has no result but does save the answers that
+    // the class gave. An FAQ entry saves nothing.
     let is_saved = !matches!(guide.after_last_frame(), AfterLastFrame::CloseSession);
     if is_saved && guide.frames().iter().any(LessonFrame::is_exercise) {
         entries.push(PickerEntry::new("Erase work", AppCommand::AskToEraseLessonWork));
@@ -84,7 +85,7 @@ fn event_entries(play: &FreePlay) -> Vec<PickerEntry> {
     events.into_iter().map(entry).collect()
 }
 
-/// Returns the captions of all branches.
+/// Returns an entry for each caption, on any branch.
 fn caption_entries(run: &RunTree) -> impl Iterator<Item = PickerEntry> {
     run.captioned_nodes().filter_map(|node| {
         let label = format!("\"{}\"", run.caption_at_node(node)?);

@@ -1,5 +1,5 @@
-//! The entries of every [`Picker`]. This file has the lessons, the saved runs, the bugs, the
-//! pseudocode and the yes-or-no questions.
+//! Builds the lists that are shown in a [`Picker`]. This file has the lists of lessons, saved runs,
+//! bugs and pseudocode lines, and the yes-or-no questions.
 
 pub(super) mod faq;
 pub(super) mod jump;
@@ -43,7 +43,7 @@ fn saved_runs_in_display_order(library: &ContentLibrary) -> Vec<&SavedRun> {
     runs
 }
 
-/// Returns the rank and the heading of the group that lists `run`.
+/// Returns the sort key and the heading of the group in which `run` is listed.
 fn run_group(run: &SavedRun) -> (u8, &'static str) {
     if !run.captions.is_empty() && !run.is_prepared {
         (0, "With captions")
@@ -109,7 +109,7 @@ fn describe_run(run: &SavedRun) -> String {
     text
 }
 
-/// Returns the question whether to delete `run`.
+/// Returns a picker that asks whether to delete `run`.
 pub(crate) fn delete_run_picker(run: &SavedRun) -> Picker {
     let delete = AppCommand::DeleteSavedRun(run.file_stem.clone());
     confirmation_picker(
@@ -119,7 +119,7 @@ pub(crate) fn delete_run_picker(run: &SavedRun) -> Picker {
     )
 }
 
-/// Returns the question whether to erase the work in the open lesson.
+/// Returns a picker that asks whether to erase the work in the open lesson.
 pub(crate) fn erase_lesson_work_picker() -> Picker {
     confirmation_picker(
         "Erase the answers and solutions in this lesson?",
@@ -128,7 +128,7 @@ pub(crate) fn erase_lesson_work_picker() -> Picker {
     )
 }
 
-/// Returns the question whether to replace the run in the file `name`.
+/// Returns a picker that asks whether to replace the run in the file `name`.
 pub(crate) fn replace_file_picker(name: &str) -> Picker {
     let keep = AppCommand::ChangeFileName(name.to_owned());
     let replace = AppCommand::SaveAs { name: name.to_owned(), may_replace: true };
@@ -153,7 +153,7 @@ fn confirmation_picker(
     Picker::new(question, vec![entry(no_label, on_no), entry(yes_label, on_yes)])
 }
 
-/// Returns a picker of the injectable bugs, opened on the first that is on. Picking a bug
+/// Returns a picker of the injectable bugs, with the first enabled bug selected. Picking a bug
 /// toggles it.
 pub(crate) fn bug_picker(options: &ProtocolOptions) -> Picker {
     let mut bugs = Bug::ALL.to_vec();
