@@ -11,19 +11,20 @@ use super::lane::LaneMessage;
 use super::stack::LabelSpot;
 use crate::tui::scene::picture::{MessageView, Motion};
 
-/// A move by one row takes as long as a move by this many columns. Otherwise a label would cross the
-/// lane too fast to be seen.
+/// The number of horizontal moves by one cell that take as long as a move by one row. Without this
+/// factor, a label would cross the lane too fast to be seen.
 const COLUMN_MOVES_PER_ROW_MOVE: usize = 4;
 
-/// A label on its way.
+/// A label at its current position in the animation.
 pub(super) struct MovingLabel {
     pub(super) label: PlacedLabel,
-    /// `false` if it leaves or joins a shared label, such as `p2a slots 1–3`, which stays in place.
+    /// Whether to hide the label at its resting place. This is `false` if the message leaves or
+    /// joins a shared label, such as `p2a slots 1–3`, which stays in place.
     pub(super) replaces_resting_label: bool,
 }
 
-/// Returns the label that is moving to or from the `resting` one in `spot`, if any. It keeps off the
-/// row of the delivered message, `delivered_y`.
+/// Returns the label that is moving to or from the `resting` label in `spot`, if any. The moving
+/// label skips `delivered_y`, the row of the delivered label.
 pub(super) fn moving_label(
     spot: &LabelSpot<'_>,
     resting: &PlacedLabel,
@@ -54,7 +55,7 @@ pub(super) fn moving_label(
     if Some(y) == delivered_y {
         y = resting_point.y.clamp(y.saturating_sub(1), y + 1);
     }
-    // The moving label is offset from the route by as many columns as the resting label.
+    // Keep the same horizontal offset from the route that the resting label has.
     let x = (x + label.area.x).saturating_sub(resting_point.x);
     label.area = Rect { x, y, ..label.area }.clamp(spot.message.column.lane);
     Some(MovingLabel { label, replaces_resting_label })

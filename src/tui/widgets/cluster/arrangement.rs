@@ -1,16 +1,19 @@
-//! Decides where the given labels and wires of a lane go, or finds that they don't fit.
+//! Decides where the given labels and wires of a [lane](super#glossary) go, or reports that they
+//! don't fit.
 //!
-//! The wires are placed first. `feet` decides where each one meets the box of its column, and
-//! `channel` routes it from there to its hub. `stack` then puts the labels and the dots in the room
+//! The wires are placed first: [`feet`](super::feet) places their feet, and [`channel`] routes them
+//! from there to their hubs. [`stack`](super::stack) then puts the labels and the dots in the room
 //! that is left.
 //!
 //! The contents don't fit in any of these cases:
 //!
 //! - The delivered label would be cut off (`delivered`).
-//! - A column would need three feet, or a solid wire would pass another tree's label in a lane with
-//!   fewer than three rows (`feet`).
-//! - A hub is too narrow for its ports, the lane has too few rows for its buses, or two fans would
-//!   touch without simply crossing (`channel`).
+//! - A column would need three feet (`feet`).
+//! - In a lane with fewer than three rows, a solid wire would pass a label that doesn't belong to
+//!   its tree (`feet`).
+//! - A hub is too narrow for its ports, or the lane has too few rows for its buses (`channel`).
+//! - Two fans would touch without simply crossing, or there would be too many crossings
+//!   (`channel`).
 //! - A label has no row in which it is readable and touches its wire, or the dots have no room
 //!   (`stack`).
 //! - A wire would touch the delivered label, or the arrowhead of another fan.
@@ -26,17 +29,19 @@ use super::lane::{Course, Lane, LaneMessage, TreeId};
 use super::stack::{DotSpot, LabelSpot, Obstacles, Stack, WantedLabel};
 use crate::tui::scene::picture::Stroke;
 
-/// The minimum lane height at which the buses leave a free row next to the hubs. A bus in that row
-/// runs right along its hub's border, and takes room from the delivered label.
+/// The minimum lane height at which the buses leave a free row next to the hubs. The free row is
+/// useful because a bus there would run right along its hub's border, and would take room from the
+/// delivered label.
 const MIN_ROWS_FOR_GAP_BEFORE_BUSES: u16 = 4;
 
-/// What is to be drawn in a lane, besides a dot for each other message in flight.
+/// The labels and wires to draw in a lane. Any message in flight that has no label is a dot.
 #[derive(Clone, Default)]
 pub(super) struct Contents<'a> {
     labels: Vec<WantedLabel<'a>>,
-    /// `None` if the delivered message is left out.
+    /// The width reserved for the delivered label, or `None` if that label isn't drawn.
     delivered_width: Option<u16>,
-    /// The trees that are drawn, each with the weakest stroke whose messages get a wire.
+    /// The trees to draw, each with a stroke. A message of the tree gets a wire if its own stroke
+    /// is at least as prominent as that one.
     trees: IndexMap<TreeId, Stroke>,
 }
 
@@ -63,8 +68,9 @@ impl<'a> Contents<'a> {
         *weakest = stroke.max(*weakest);
     }
 
-    /// Returns the plans to try for the wires, starting with the usual one. The first fallback moves
-    /// the buses right next to the hubs. The second merges fans.
+    /// Returns the plans to try for the wires, starting with the usual one. If the usual plan
+    /// leaves a free row next to the hubs, the next plan moves the buses into that row. The same
+    /// plans are then repeated with merged fans.
     pub(super) fn plans(&self, lane: &Lane<'_>) -> impl Iterator<Item = Plan> + use<> {
         let has_wires = !self.trees.is_empty();
         let has_gap = has_wires && lane.area.height >= MIN_ROWS_FOR_GAP_BEFORE_BUSES;
@@ -91,7 +97,8 @@ impl<'a> Contents<'a> {
 }
 
 impl<'a> Arrangement<'a> {
-    /// Places all of `contents` in `lane`, or returns `None` if anything doesn't fit with this `plan`.
+    /// Places all of `contents` in `lane`, or returns `None` if anything doesn't fit with this
+    /// `plan`.
     pub(super) fn new(lane: &Lane<'a>, contents: &Contents<'a>, plan: Plan) -> Option<Self> {
         let delivered = match contents.delivered_width {
             Some(width) => Some(DeliveredLabel::new(lane, width)?),
@@ -127,7 +134,7 @@ impl<'a> Arrangement<'a> {
         chain(&self.labels, &self.delivered)
     }
 
-    /// Returns `true` if each waiting label has the wire that it has in `earlier`.
+    /// Returns `true` if each waiting label of `earlier` still has the same route.
     pub(super) fn keeps_wires_of(&self, earlier: &Self) -> bool {
         let is_kept = |old: &LabelSpot<'_>| {
             self.labels.iter().any(|new| new.message == old.message && new.route == old.route)
@@ -135,7 +142,7 @@ impl<'a> Arrangement<'a> {
         earlier.labels.iter().all(is_kept)
     }
 
-    /// Returns `true` if each waiting label is in the row in which `earlier` has it.
+    /// Returns `true` if each waiting label of `earlier` is still in the same row.
     pub(super) fn keeps_rows_of(&self, earlier: &Self) -> bool {
         earlier.labels.iter().all(|old| {
             let is_kept =
@@ -145,7 +152,8 @@ impl<'a> Arrangement<'a> {
     }
 }
 
-/// Returns `true` if a wire of another fan touches the arrowhead or the delivered label of `spot`.
+/// Returns `true` if `spot` is the delivered label and another wire touches it, or if `spot` is a
+/// waiting reply and another fan touches its arrowhead.
 fn is_arrowhead_touched(spot: &LabelSpot<'_>, routes: &[Route]) -> bool {
     let (area, own_port) = match spot.route {
         _ if spot.message.view().is_just_delivered() => (spot.area, None),

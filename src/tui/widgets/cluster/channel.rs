@@ -1,54 +1,55 @@
-//! Finds the routes of the wires that cross a lane. Circuit designers call this *channel routing*.
-//! It is plain geometry: this module knows rectangles, but no messages.
+//! Finds the routes of the wires that cross a [lane](super#glossary). Circuit designers call this
+//! *channel routing*. This module is pure geometry: it works with rectangles, and knows nothing
+//! about messages.
 //!
 //! ```text
 //!              ╰────────────── the hub ──────────────╯
 //!                    ▲ left port            │ right port
-//!      ╭─────────────╯           ╭──────────┴──────╮ bus
-//!      │                         │ branch          │
-//!      │                         ▼                 ▼ foot
+//!      ╭─────────────╯           ╭──────────┴──────╮
+//!      │                         │                 │
+//!      │                         ▼                 ▼
 //! ╭─────────╮               ╭─────────╮       ╭─────────╮
 //!   a reply                    two requests in one fan
 //! ```
 //!
-//! A wire meets its hub at a *port*. Its *stem* leads from the port to its *bus*, which runs
-//! sideways. Its *branch* leads from the bus to its *foot*, where it meets the box at its other end.
-//! Wires that share a stem and a bus are a *fan*.
-//!
 //! **A route depends on the two boxes that it connects,** so that a wire stays in place while other
-//! messages come and go. If the foot is opposite the hub, the wire is straight. Otherwise it takes the
-//! hub's left or right port, whichever is on the side of the foot. A wire leaves that route in only
-//! two cases. The requests of a fan all use the port of the rightmost one, so some of them move when
-//! a delivery splits the fan. And a wire makes way if something else needs the same cells.
+//! messages come and go. If the foot is directly across from the hub, the wire is straight.
+//! Otherwise the wire uses the hub's left or right port, whichever is on the side of the foot.
+//!
+//! There are two exceptions. First, the wires of a fan share one port, normally that of the
+//! rightmost wire, so some of them move when a delivery splits the fan. Second, a wire moves if
+//! something else needs the same cells.
 //!
 //! The caller has already placed the feet. The rest takes four steps:
 //!
 //! 1. [`fans`] groups the wires into fans, and sorts the fans of each hub by their feet. The ports
 //!    keep that order, so that the wires of one hub rarely cross.
-//! 2. [`place_ports`] gives each fan its usual port, and moves ports apart if they collide.
-//! 3. [`insert_label`] puts the label of a delivered reply in the gap between two ports. It pushes
-//!    those ports aside only if the gap is too narrow.
+//! 2. [`place_ports`] moves ports apart if they collide.
+//! 3. [`insert_label`] puts the label of a delivered reply in the gap between two ports. See
+//!    [`delivered`](super::delivered) for an overview of how that label is placed.
 //! 4. [`bus_depths`] gives each bus its usual row, or the next free row if that one is taken.
 
 use itertools::{Itertools, chain};
 use ratatui::layout::{Margin, Position, Rect};
 
-/// The greatest distance from the middle of a hub to its left or right port. The gap between the
-/// two ports then fits the label of a p1b with one pvalue.
+/// The maximum distance from the middle of a hub to its left or right port. At this distance, the
+/// label of a p1b with one pvalue fits between the two ports.
 const MAX_PORT_OFFSET: u16 = 13;
-/// The least distance from a hub's corner to its left or right port. A port at a corner would seem
-/// to belong to the next box.
+/// The minimum distance from a hub's corner to its left or right port. A port at a corner would
+/// seem to belong to the next box.
 const PORT_INSET: u16 = 3;
 /// A port moves by up to this many cells to line up with a foot, which saves two bends.
 const SNAP_DISTANCE: u16 = 2;
-/// The number of spaces between two ports that collide, if the hub is wide enough.
+/// The number of empty cells to put between two ports that collide, if the hub is wide enough.
 const PORT_GAP: u16 = 3;
-/// Two boxes are neighbors if the gap between them is narrower than this. No box fits in such a gap.
+/// Two boxes are neighbors if the gap between them is narrower than this. No box fits in such a
+/// gap.
 const MAX_GAP_BETWEEN_NEIGHBORS: u16 = 8;
-/// The most crossings that a lane may have. The fans of two leaders to three acceptors need three.
+/// The maximum number of crossings in a lane. Two leaders that each have a fan to three acceptors
+/// need three crossings.
 const MAX_CROSSINGS: usize = 3;
 
-/// The wires that one hub needs in one direction.
+/// A tree to route, given by its hub and its feet.
 pub(super) struct Tree {
     pub(super) hub: Rect,
     /// Whether the hub is the only box in its row.
@@ -61,33 +62,36 @@ pub(super) struct Tree {
 /// What the wires of a tree carry, which determines how they are grouped into fans.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum TreeKind {
-    /// Messages to the hub. Each has its own arrowhead, so that the reader can count them, unless the
-    /// plan [merges them](Plan::merges_fans).
+    /// Messages to the hub. Each wire has its own port and arrowhead, so that the user can count
+    /// the replies, unless the plan [merges fans](Plan::merges_fans).
     Replies,
-    /// Messages from the hub. They share a fan if their boxes are neighbors, and no other tree has a
-    /// foot between them.
+    /// Messages from the hub. Their wires share a fan if their receivers' boxes are neighbors, and
+    /// no other tree of the same hub has a foot between them.
     Requests,
-    /// Requests that the hub has just sent. They are always one fan, even if it crosses another tree.
+    /// Requests that the hub has just sent. They always form one fan, even if it crosses another
+    /// tree.
     NewBroadcast,
-    /// One reply that has just been delivered. Its port is the first cell of its label.
+    /// One reply that has just been delivered. Its port is the first cell of its label. The label
+    /// needs `min_width` cells, and shifts left if that helps it to get `preferred_width` cells.
     Delivered { min_width: u16, preferred_width: u16, has_trail: bool },
 }
 
-/// The place where a wire meets the box across the lane from its hub.
+/// The position of a wire's foot.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Foot {
     pub(super) x: u16,
-    /// The column of that box.
+    /// The column that the foot is in.
     pub(super) column: Rect,
-    /// Whether the foot may move within its column to make way for the delivered label.
+    /// Whether the foot may move within its column, to straighten the trail or to avoid the
+    /// delivered label.
     pub(super) may_slide: bool,
 }
 
-/// The choices that apply to all the wires of a lane. If the usual plan doesn't fit, the caller tries
-/// a more compact one.
+/// The choices that apply to all the wires of a lane. If the usual plan doesn't fit, the caller
+/// tries a more compact one.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Plan {
-    /// The number of rows that a bus leaves between itself and its hub, unless that row is taken.
+    /// The usual number of rows between a bus and its hub.
     pub(super) bus_depth: u16,
     /// Whether to save rows by using fewer fans. Replies from the same side of their hub then share
     /// an arrowhead, and requests share a stem even if their boxes are not neighbors.
@@ -105,7 +109,7 @@ pub(super) struct Channel {
 /// The path of one wire, from its port to its foot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Route {
-    /// The index of its tree.
+    /// The index of the wire's tree among the trees of the lane.
     pub(super) tree: usize,
     /// The cell next to the hub.
     pub(super) port: Position,
@@ -114,12 +118,12 @@ pub(super) struct Route {
     pub(super) foot: Position,
 }
 
-/// Wires of one tree that share a stem and a bus.
+/// A fan, with the current position of its port.
 struct Fan<'t> {
     tree: &'t Tree,
     /// The index of `tree` among the trees of the lane.
     tree_index: usize,
-    /// From left to right. There is at least one.
+    /// The feet, from left to right. There is at least one.
     feet: Vec<Foot>,
     port_x: u16,
 }
@@ -127,7 +131,9 @@ struct Fan<'t> {
 /// Routes all `trees`, or returns `None` if they don't fit in `lane`.
 pub(super) fn route(lane: Rect, trees: &[Tree], plan: Plan) -> Option<Channel> {
     let mut channel = Channel::default();
-    // Between replicas and leaders, proposals have their hubs above, and decisions below.
+    // Route the fans of the hubs above the lane separately from those of the hubs below it. The
+    // lane between replicas and leaders can have both: proposals come from above, and decisions
+    // from below.
     let (above, below): (Vec<_>, Vec<_>) =
         fans(trees, plan).into_iter().partition(|fan| fan.tree.hub.y < lane.y);
     let rows = lane.top()..lane.bottom();
@@ -150,8 +156,9 @@ pub(super) fn route(lane: Rect, trees: &[Tree], plan: Plan) -> Option<Channel> {
             channel.label = Some(Rect { y: *rows.first()?, ..label });
         }
         for (fan, depth) in bus_depths(&fans, plan.bus_depth) {
-            // A displaced bus with several branches would push all its labels toward their boxes.
-            // Closing the gap next to the hubs costs less, so leave that to the next plan.
+            // Reject this plan if a bus with several branches can't have its usual row, because the
+            // bus would push all its labels toward their boxes. The next plan puts the buses right
+            // next to the hubs, which does less harm.
             if plan.bus_depth > 0 && depth > plan.bus_depth && fan.feet.len() > 1 {
                 return None;
             }
@@ -171,7 +178,8 @@ fn fans(trees: &[Tree], plan: Plan) -> Vec<Fan<'_>> {
             tree.feet.chunks(feet_per_part).map(|feet| Fan::new(tree, index, feet.to_vec())),
         );
     }
-    // A label without a trail doesn't split a fan if the fan's bus can pass in another row.
+    // Set aside a delivered label without a trail while the fans are joined, so that it doesn't
+    // split a fan. That works only if the buses don't run in the label's row.
     let (labels_above_buses, mut parts): (Vec<_>, Vec<_>) =
         parts.into_iter().partition(|part| !part.has_wires() && plan.bus_depth > 0);
     parts.sort_by_key(Fan::sort_key);
@@ -185,9 +193,10 @@ fn fans(trees: &[Tree], plan: Plan) -> Vec<Fan<'_>> {
     chain(labels_above_buses, joined).sorted_by_key(Fan::sort_key).collect()
 }
 
-/// Moves the ports of `fans` apart where they collide, and where their buses would overlap. A straight
-/// wire keeps its port if possible. If two fans want the same port, the one whose feet are nearer the
-/// hub moves toward the middle of the hub.
+/// Moves the ports of `fans` apart where they collide, or where their buses would overlap.
+///
+/// A straight wire keeps its port if possible. If two fans have the same usual port, the fan whose
+/// feet are nearer the hub moves its port toward the middle of the hub.
 fn place_ports(fans: &mut [Fan<'_>]) {
     for index in 1..fans.len() {
         let (left, right) = (&fans[index - 1], &fans[index]);
@@ -196,7 +205,8 @@ fn place_ports(fans: &mut [Fan<'_>]) {
             fans[index].port_x = right.port_x.max(left.port_end() + PORT_GAP);
         }
     }
-    // If a port stays left of the next fan's feet, the two buses fit in one row.
+    // Keep each port to the left of the next fan's feet if possible, so that both buses fit in one
+    // row.
     for index in 1..fans.len() {
         let (left, (next_foot, _)) = (&fans[index - 1], fans[index].outer_feet());
         let before_next_foot = next_foot.saturating_sub(1 + PORT_GAP);
@@ -208,10 +218,12 @@ fn place_ports(fans: &mut [Fan<'_>]) {
     push_ports_right(fans);
 }
 
-/// Inserts the fan of the `delivered` reply into `fans` at `index`, and finds a place for its label.
+/// Inserts the fan of the `delivered` reply into `fans` at `index`, and chooses the `x` of its
+/// label.
 ///
-/// The label starts at its usual port, or as far left of it as it must to have its preferred width.
-/// If the gap between its neighbors is narrower than its minimum width, it pushes them aside.
+/// The label starts at its usual port, and shifts left as far as needed to get its preferred width.
+/// If the gap between the neighboring ports is narrower than the label's minimum width, those ports
+/// are pushed aside.
 fn insert_label<'t>(
     fans: &mut Vec<Fan<'t>>,
     index: usize,
@@ -223,8 +235,9 @@ fn insert_label<'t>(
         return;
     };
     let (hub, foot) = (delivered.tree.hub, delivered.feet[0]);
-    // A label that extends past its hub seems to belong to the next box. That is acceptable only if
-    // it keeps the trail straight. A trail that comes from the right needs room for its bend.
+    // Keep the label from extending past its hub, where it would seem to belong to the next box.
+    // Make an exception if the trail is straight, so that it can stay straight. If the trail comes
+    // from the right, the label also has to end before the trail's bend.
     let right_limit = if delivered.is_straight() {
         lane.right()
     } else if foot.x > delivered.port_x {
@@ -235,7 +248,8 @@ fn insert_label<'t>(
     let gap_start = fans[..index].last().map_or(0, |left| left.port_end() + 1);
     let left_end = |fan: &Fan<'_>| if plan.bus_depth == 0 { fan.span().x } else { fan.port_x };
     let gap_end = fans.get(index).map_or(right_limit, |right| right_limit.min(left_end(right) - 1));
-    // The label stops where its trail can be straight, if it has its preferred width there.
+    // Don't shift the label past the leftmost `x` at which its trail can be straight, provided that
+    // the label gets its preferred width there.
     let straight_x = if foot.may_slide { foot.column.x + 1 } else { foot.x };
     let is_room_at_straight_x = faces(hub, straight_x) && straight_x + preferred_width <= gap_end;
     let leftmost_x = if is_room_at_straight_x { straight_x } else { hub.x + 1 };
@@ -253,7 +267,8 @@ fn insert_label<'t>(
 fn push_ports_left(fans: &mut [Fan<'_>], gap: u16) {
     let mut next_port_x = u16::MAX;
     for fan in fans.iter_mut().rev() {
-        // Two wires that are close together look better than a straight wire with a kink.
+        // Let a straight wire come closer to the next port. Two wires that are close together look
+        // better than a wire with a small kink.
         let gap = if fan.is_straight() { 1 } else { gap };
         let before_next_port = next_port_x.saturating_sub(fan.port_width() + gap);
         fan.port_x = fan.port_x.min(before_next_port).min(fan.tree.hub.right() - 2);
@@ -271,8 +286,10 @@ fn push_ports_right(fans: &mut [Fan<'_>]) {
 }
 
 /// Returns each fan that has wires, with the *depth* of its bus: the number of rows between the bus
-/// and the hub. A bus takes its [first choice](Fan::least_depth), unless it overlaps a bus that has
-/// to be nearer the hubs. In that case it takes the row after that bus.
+/// and the hub.
+///
+/// A bus normally gets the depth that [`Fan::least_depth`] returns. If it overlaps buses that have
+/// to be nearer the hubs, it goes at least one row beyond them.
 fn bus_depths<'f, 't>(fans: &'f [Fan<'t>], usual_depth: u16) -> Vec<(&'f Fan<'t>, u16)> {
     let mut remaining = fans.iter().filter(|fan| fan.has_wires()).collect_vec();
     let mut depths: Vec<(&Fan<'_>, u16)> = Vec::new();
@@ -287,9 +304,11 @@ fn bus_depths<'f, 't>(fans: &'f [Fan<'t>], usual_depth: u16) -> Vec<(&'f Fan<'t>
     depths
 }
 
-/// Returns the index of the fan whose bus has to be nearest the hubs, which is the one that passes
-/// the fewest ports. A trail wins a tie and ignores the ports of other hubs, because it saves a row
-/// if it can share the row of its label.
+/// Returns the index of the fan whose bus has to be nearest the hubs. That is the bus that passes
+/// the fewest ports.
+///
+/// The trail of a delivered reply is favored, because it saves a row if its bus is in the row of
+/// its label. The trail wins a tie, and the ports of other hubs don't count against it.
 fn outermost(fans: &[&Fan<'_>]) -> Option<usize> {
     fans.iter().position_min_by_key(|fan| {
         let passed =
@@ -324,11 +343,12 @@ fn side_ports(hub: Rect) -> (u16, u16) {
 }
 
 impl<'t> Fan<'t> {
-    /// Returns the fan to `feet`, at its usual port.
+    /// Returns a fan with these `feet`, at its usual port.
     ///
-    /// That is the port of its last wire, because acceptors usually get their messages from left to
-    /// right, and so the last wire waits longest. If the hub is alone in its row and the fan extends
-    /// past both its ends, the port is in the middle instead, which looks balanced.
+    /// The usual port is that of the rightmost wire. Acceptors usually get their messages from left
+    /// to right, so that wire stays on screen the longest. If the hub is alone in its row and the
+    /// fan extends past both ends of the hub, the port is in the middle instead, which looks
+    /// balanced.
     fn new(tree: &'t Tree, tree_index: usize, feet: Vec<Foot>) -> Self {
         let mut fan = Self { tree, tree_index, feet, port_x: 0 };
         let (hub, (first, last)) = (tree.hub, fan.outer_feet());
@@ -347,13 +367,14 @@ impl<'t> Fan<'t> {
         fan
     }
 
-    /// Sorts fans by their hubs, and then by the `x` of their port, limited to the range of their feet.
+    /// Returns a key that sorts fans by hub, and then from left to right. The position of a fan is
+    /// the `x` of its port, clamped to the range of its feet.
     fn sort_key(&self) -> (Position, u16) {
         let (first, last) = self.outer_feet();
         (self.tree.hub.as_position(), self.port_x.clamp(first, last))
     }
 
-    /// Returns `true` if this fan and its neighbor on the `right` become one fan.
+    /// Returns `true` if this fan should be merged with its neighbor on the `right`.
     fn can_join(&self, right: &Self, plan: Plan) -> bool {
         let (Some(last), Some(first)) = (self.feet.last(), right.feet.first()) else {
             return false;
@@ -368,11 +389,17 @@ impl<'t> Fan<'t> {
         self.tree_index == right.tree_index && is_close
     }
 
-    /// Slides the foot that is nearest the `label` so that it is in line with the port, or else just
-    /// past the label. If neither place is in its column, the foot goes to the middle of the column.
+    /// Moves one foot of this fan within its column, to suit the position of the delivered `label`.
     ///
-    /// The label's own trail does this to become straight. Another fan does it only if the label is
-    /// in the row of its bus and covers its foot. That bus can then stay in its row.
+    /// If this fan is the label's own trail, the foot moves in line with the port, which makes the
+    /// trail straight.
+    ///
+    /// Any other fan moves a foot only if the buses usually run in the label's row, and the label
+    /// is in the way of that foot. Moving the foot can let the bus stay in that row. The foot moves
+    /// in line with the fan's port if possible. If the label is to the left of the port, the second
+    /// choice is just past the label.
+    ///
+    /// In both cases, the foot goes to the middle of its column if no such place is in the column.
     fn slide_foot_clear_of(&mut self, label: Rect, usual_depth: u16) {
         let is_own_label = self.ends_in_label();
         let is_blocked =
@@ -389,7 +416,8 @@ impl<'t> Fan<'t> {
         }
     }
 
-    /// Returns the depth that the bus takes if no other bus of `fans` is in its way.
+    /// Returns the depth of this fan's bus if no other bus of `fans` is in its way. A bus that
+    /// would run through the delivered label gets a depth of at least 1.
     fn least_depth(&self, fans: &[Self], usual_depth: u16) -> u16 {
         let Some(label) = fans.iter().find_map(Self::label) else {
             return usual_depth;
@@ -398,8 +426,8 @@ impl<'t> Fan<'t> {
             let passes_label = widen(self.span()).intersects(label);
             return usual_depth.max(passes_label.into());
         }
-        // A trail leaves the usual row to any waiting bus that needs it. It shares the row of its
-        // label instead, unless the label would hide its bend.
+        // This fan is the trail. If the label would hide the trail's bend, turn in the row after
+        // the label. Otherwise, turn in the label's own row if another bus needs the usual row.
         let is_bend_under_label =
             widen(label).contains((self.feet[0].x, 0).into()) && label.x < self.feet[0].x;
         let is_row_needed =
@@ -413,8 +441,8 @@ impl<'t> Fan<'t> {
         }
     }
 
-    /// Returns the route of each wire, given the `rows` of the lane, starting next to the hub. Returns
-    /// `None` if a bus at `depth` would need the last row, which belongs to the feet.
+    /// Returns the route of each wire. `rows` lists the rows of the lane, starting next to the hub.
+    /// Returns `None` if a bus at `depth` doesn't fit before the last row, which is for the feet.
     fn routes(&self, rows: &[u16], depth: u16) -> Option<impl Iterator<Item = Route>> {
         let (&foot_y, bus_rows) = rows.split_last()?;
         let bus_y = *bus_rows.get(usize::from(depth))?;
@@ -436,7 +464,7 @@ impl<'t> Fan<'t> {
         self.feet.iter().all(|foot| foot.x == self.port_x)
     }
 
-    /// Returns the cells that the bus would cover if it were in row 0.
+    /// Returns the horizontal extent of the bus, as a rectangle with `y` set to 0.
     fn span(&self) -> Rect {
         let (first, last) = self.outer_feet();
         area_between((first.min(self.port_x), 0).into(), (last.max(self.port_x), 0).into())
@@ -455,7 +483,8 @@ impl<'t> Fan<'t> {
         matches!(self.tree.kind, TreeKind::Delivered { .. })
     }
 
-    /// Returns the cells that the delivered label would cover in row 0, if this fan ends in it.
+    /// If this fan ends in the delivered label, returns the horizontal extent of that label, as a
+    /// rectangle with `y` set to 0.
     fn label(&self) -> Option<Rect> {
         self.ends_in_label().then(|| Rect::new(self.port_x, 0, self.port_width(), 1))
     }
@@ -480,7 +509,7 @@ impl Route {
         legs.flat_map(|(from, to)| cells_between(from, to)).dedup().collect()
     }
 
-    /// Returns the *stem* from the port to the bus, the bus, and the branch.
+    /// Returns the stem, the bus and the branch.
     pub(super) fn segments(&self) -> [Rect; 3] {
         let corners = self.corners();
         [0, 1, 2].map(|index| area_between(corners[index], corners[index + 1]))
@@ -530,7 +559,7 @@ pub(super) fn free_parts(row: Rect, obstacles: impl IntoIterator<Item = Rect>) -
     parts
 }
 
-/// Returns `area`, grown to the right up to the first of the `obstacles` or the end of the `lane`.
+/// Extends `area` to the right, up to the first of the `obstacles` or the end of the `lane`.
 pub(super) fn grow_right(
     area: Rect,
     lane: Rect,
@@ -559,8 +588,8 @@ mod tests {
     use super::*;
     use TreeKind::{NewBroadcast, Replies, Requests};
 
-    /// Three hubs of 20 cells are above this lane. Its three columns have their middles at 10, 30 and
-    /// 50, and so the middle hub has its ports at 23 and 36.
+    /// Three hubs of 20 cells are above this lane. The lane's columns have their middles at 10, 30
+    /// and 50. The middle hub has its left and right ports at 23 and 36.
     const LANE: Rect = Rect::new(0, 3, 60, 5);
 
     fn tree(hub: u16, feet: &[u16], kind: TreeKind) -> Tree {

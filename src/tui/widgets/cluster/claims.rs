@@ -1,8 +1,11 @@
-//! Decides *what* is drawn in a lane: which messages get a label, and which get a wire.
+//! Decides which messages of a [lane](super#glossary) get a label, and which get a wire.
 //!
-//! Messages *claim* room in order of importance. A claim is granted if the lane can still be
-//! [arranged](Arrangement::new) with it, and is never taken back. A message in flight that gets no
-//! label is a dot.
+//! The lane starts with a dot for every message in flight. Labels and wires are then added one
+//! claim at a time, in order of importance. A claim is granted if the lane can still be
+//! [arranged](Arrangement::new) with it. A later claim may move what has been granted, but never
+//! removes it.
+//!
+//! The delivered label makes several claims. See [`delivered`] for an overview.
 
 use itertools::Itertools;
 
@@ -13,13 +16,15 @@ use super::lane::{Course, Lane, LaneMessage, TreeId};
 use super::stack::WantedLabel;
 use crate::tui::scene::picture::{Prominence, Stroke};
 
-/// In a lower lane, a bus would take the only row that a second label could have.
+/// The minimum lane height at which a new broadcast gets its wires before other messages get their
+/// labels. With fewer rows, the broadcast's bus would take the only row left for a second label.
 const MIN_ROWS_FOR_BROADCAST_FIRST: u16 = 3;
 /// The cells of a hub that a label can't use if the hub also has a port: its two corners, the port,
 /// and the space between the label and the port.
 const WIDTH_FOR_A_PORT: u16 = 4;
-/// Two broadcasts to three acceptors. If a lane has more labels, and they have several hubs, only
-/// those that the narration is about get wires.
+/// The number of labels above which a lane with several hubs shows fewer wires. Trees that rank as
+/// [`WireRank::WaitingRequest`] or [`WireRank::WaitingReply`] are then left out. The limit allows
+/// for two broadcasts to three acceptors.
 const MAX_WIRES_OF_SEVERAL_HUBS: usize = 6;
 
 /// Grants as many claims as fit in `lane`. Returns `None` if the lane has no row even for dots.
@@ -54,16 +59,17 @@ pub(super) fn arrange_by_importance<'a>(lane: &Lane<'a>) -> Option<Arrangement<'
     Some(granted.arrangement)
 }
 
-/// Returns the claim for a label of the `delivered` message such as `▲ A0 p1b(0.1,…A)`.
+/// Returns a claim for a short label of the `delivered` message, such as `▲ A0 p1b(0.1,…A)`.
 fn short_label(delivered: LaneMessage<'_>) -> Claim<'_> {
     Claim::DeliveredLabel(delivered.label.short_width())
 }
 
-/// Returns the claim for a label of the `delivered` message such as `▲ A0 p1b(0.1,⟨0.0,1,A⟩)`.
+/// Returns a claim for a label with the complete contents of the `delivered` message, such as
+/// `▲ A0 p1b(0.1,⟨0.0,1,A⟩)`.
 ///
-/// Returns `None` if that label would leave no room for a port, because the hub would then lose all
-/// its wires. A user who is reading a page or picking a message needs the contents more than the
-/// wires, so the claim is always made then.
+/// Returns `None` if that label would leave its hub no room for a port, because the hub would then
+/// lose all its other wires. This exception doesn't apply if the user is reading a page or picking
+/// messages, because the contents then matter more than the wires.
 fn complete_label(delivered: LaneMessage<'_>) -> Option<Claim<'_>> {
     let width = delivered.label.min_complete_width();
     let fills_hub = delivered.course() == Course::AtHub
@@ -71,8 +77,9 @@ fn complete_label(delivered: LaneMessage<'_>) -> Option<Claim<'_>> {
     (!(fills_hub && delivered.label.picture.folds_crowds)).then_some(Claim::DeliveredLabel(width))
 }
 
-/// Returns the claims that the label of the `delivered` message makes before any waiting wire. A
-/// routine delivery claims only enough for `▲A0 p1b`, so that its contents never displace a wire.
+/// Returns the claims for the label of the `delivered` message that come after the waiting labels
+/// and before the wires. If the message is neither prominent nor chosen by the user, it claims only
+/// enough for `▲A0 p1b`, so that its contents never displace a wire.
 fn label_before_wires(delivered: LaneMessage<'_>) -> Vec<Claim<'_>> {
     let mut claims = vec![Claim::DeliveredLabel(delivered.label.min_uncut_width())];
     if delivered.view().prominence <= Prominence::DeliveredByUser {
@@ -87,15 +94,17 @@ enum Claim<'a> {
     Label(WantedLabel<'a>),
     /// At least this many cells for the label of the delivered message.
     DeliveredLabel(u16),
-    /// A wire for each label of a tree that has this stroke, or one that stands out more.
+    /// A wire for each labeled message of the tree whose stroke is this one or a more prominent
+    /// one.
     Wires(TreeId, Stroke),
     /// Some labels of a tree together with their wires.
     Broadcast(TreeId, Vec<WantedLabel<'a>>),
 }
 
-/// What a claim may move in order to fit, among the things that have already been granted. This
-/// applies only in free play, where they should stay in place from step to step. In a lesson, a claim
-/// may move anything.
+/// Which of the waiting labels and wires that are already granted a new claim may move.
+///
+/// The limit applies only in free play, where labels and wires should stay in place from step to
+/// step. On a page or in a task, a claim may move anything.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum MayMove {
     LabelsAndWires,
@@ -121,7 +130,7 @@ impl<'l, 'a> Granted<'l, 'a> {
         })
     }
 
-    /// Grants each of the `claims` that still fits, with the first plan for the wires that works.
+    /// Grants each of the `claims` that still fits, using the first [`Plan`] that works.
     fn claim(&mut self, may_move: MayMove, claims: impl IntoIterator<Item = Claim<'a>>) {
         for claim in claims {
             let contents = claim.added_to(self.contents.clone());
@@ -134,7 +143,7 @@ impl<'l, 'a> Granted<'l, 'a> {
         }
     }
 
-    /// Returns `true` if the `new` arrangement differs from the current one only in what `may_move`.
+    /// Returns `true` if the `new` arrangement moves no more than `may_move` permits.
     fn allows(&self, new: &Arrangement<'_>, may_move: MayMove) -> bool {
         let current = &self.arrangement;
         match may_move {
@@ -146,7 +155,8 @@ impl<'l, 'a> Granted<'l, 'a> {
     }
 }
 
-/// Returns the labels that have a chance of a row, the most prominent first.
+/// Returns the candidates for a label, the most prominent first. Folded messages are left out, and
+/// each column has only as many candidates as could fit in it.
 fn wanted_labels<'a>(lane: &Lane<'a>) -> Vec<WantedLabel<'a>> {
     // A lane of one row may hold two labels side by side.
     let max_per_stack = lane.area.height.max(2).into();
@@ -158,9 +168,9 @@ fn wanted_labels<'a>(lane: &Lane<'a>) -> Vec<WantedLabel<'a>> {
         .collect()
 }
 
-/// Returns the claim of a broadcast that has just been sent to one label and a wire at each
-/// acceptor. Whoever reads a page or picks a message needs all labels more than any wire, and gets
-/// `None`.
+/// Returns a claim for the broadcast that a leader has just sent: one label and one wire for each
+/// acceptor. Returns `None` if the user is reading a page or picking messages, because labels then
+/// matter more than wires.
 fn broadcast_ahead_of_other_labels<'a>(
     lane: &Lane<'a>,
     labels: &[WantedLabel<'a>],
@@ -174,9 +184,11 @@ fn broadcast_ahead_of_other_labels<'a>(
     Some(Claim::Broadcast(one_per_column.first()?.message.tree()?, one_per_column))
 }
 
-/// Returns the claims of each tree that has a label in `arrangement`, the most important tree
-/// first. If a tree doesn't fit as a whole, its trail or its heavy wires still may, so they ask
-/// first.
+/// Returns the claims for the wires of each tree that has a label in `arrangement`, the most
+/// important tree first.
+///
+/// A tree makes one claim per stroke, starting with the most prominent. That way, its trail or its
+/// heavy wires can be drawn even if the whole tree doesn't fit.
 fn wire_claims<'a>(arrangement: &Arrangement<'a>) -> Vec<(WireRank, Vec<Claim<'a>>)> {
     let labeled =
         arrangement.spots().map(|spot| spot.message).sorted_by_key(WireRank::of).collect_vec();
@@ -194,14 +206,15 @@ fn wire_claims<'a>(arrangement: &Arrangement<'a>) -> Vec<(WireRank, Vec<Claim<'a
     trees.filter(|(rank, _)| !(is_thicket && only_waits(rank))).collect()
 }
 
-/// The order in which wires are claimed. A tree ranks as high as its best wire.
+/// The order in which wires are claimed. A tree has the rank of its most important wire.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum WireRank {
     Selected,
     NewBroadcast,
-    /// Its note leaves its label no room to name the receiver.
+    /// A rejection that has just been sent. Its note, such as "rejects 0.0", can leave its label no
+    /// room to name the receiver, so it needs a wire to show that.
     NewRejection,
-    /// It is highlighted or next.
+    /// A message that is highlighted, or is the next to be delivered.
     PointedOut,
     ImportantTrail,
     JustSent,

@@ -1,5 +1,8 @@
-//! The label of the message that the last step delivered. It starts with an arrowhead that touches
-//! the receiver, and its dashed wire is its *trail*.
+//! Places the [delivered label](super#glossary), which shows the message that the last step
+//! delivered. Several modules take part in that, so this header describes the whole process.
+//!
+//! The label starts with an arrowhead that points at the receiver, and is always in the lane's row
+//! that is nearest the receiver:
 //!
 //! ```text
 //! ╰──────── Leader L0 ────────╯     ╰──────── Leader L0 ────────╯
@@ -9,8 +12,61 @@
 //!     a reply, at its hub               a request, in its column
 //! ```
 //!
-//! The label adapts to the wires of the waiting messages. It claims only the width that it can't do
-//! without. Once everything else has a place, it grows into the room that is left.
+//! Within that row, the label adapts to the wires of the waiting messages, so that those wires can
+//! stay in place from step to step. It first reserves a small width, then gets a position, and
+//! finally grows into the room that is left.
+//!
+//! # 1. Reserving a width
+//!
+//! [`claims`](super::claims) reserves the width in up to three rounds. Each claim that is granted
+//! can only increase the width.
+//!
+//! 1. An [important](is_important) delivery claims room before the waiting labels, except for those
+//!    that are selected or highlighted. It claims the width of a short label, and then the width of
+//!    its complete contents. A new broadcast may come between those two claims.
+//! 2. After the waiting labels, every delivery claims enough for its shortest wording, such as
+//!    `▲A0 p1b`. If the user chose the message, or a lesson or a milestone is about it, it also
+//!    makes the claims of round 1.
+//! 3. After the wires, an important delivery claims the width of its whole compact notation.
+//!
+//! If none of these claims is granted, the message isn't drawn at all. The trail is claimed
+//! separately, together with the other wires, so the label may appear without a trail.
+//!
+//! # 2. Choosing a position
+//!
+//! This step is repeated for every claim in the lane, so a later claim can still move the label.
+//!
+//! **A request** is placed before the wires are routed, by [`DeliveredLabel::new`]. Its label
+//! starts at the left edge of its column, or [nearer the middle](x_in_column) if nothing waits
+//! there. [`feet`](super::feet) then puts the foot of the trail on the label's arrowhead, and the
+//! foot of any other tree in that column at the right edge.
+//!
+//! **A reply** is placed together with the wires. [`channel`](super::channel) treats its label as a
+//! port that is as wide as the reserved width:
+//!
+//! 1. `feet` puts the foot of the trail in the middle of the sender's column, or at an edge to
+//!    leave room for other messages. A label without a trail gets a placeholder foot.
+//! 2. The foot determines where the label would normally start. If the foot is directly across from
+//!    the hub, the label starts in line with the foot. Otherwise it starts at the hub's left or
+//!    right port.
+//! 3. The other ports are placed as if the label weren't there. `insert_label` then puts the label
+//!    between its two neighbors, and shifts it left if its compact notation needs the room. The
+//!    neighbors move only if the gap between them is narrower than the reserved width.
+//! 4. `slide_foot_clear_of` moves the foot in line with the label if it can, which straightens the
+//!    trail. It may also move the foot of another fan out of the label's way.
+//! 5. `least_depth` keeps the buses of the waiting messages from running through the label, and
+//!    chooses the row in which the trail turns.
+//!
+//! **A reply without a hub** stays at the left edge of its sender's column, and has no trail.
+//!
+//! In all three cases, [`stack`](super::stack) then fits the waiting labels and dots around the
+//! label.
+//!
+//! # 3. Writing the text
+//!
+//! Once everything else has its final place, [`place_label`] extends the label to the right, and
+//! picks the longest wording that fits. If there is no room for the tag "delivered",
+//! [`place_loose_tag`] tries to put that word next to the trail, as in the left sketch.
 
 use itertools::{Itertools, chain};
 use ratatui::layout::{Margin, Position, Rect};
@@ -22,31 +78,35 @@ use super::stack::LabelSpot;
 use crate::tui::scene::picture::Prominence;
 use crate::tui::widgets::text::display_width;
 
-/// The blank cells that the label leaves before the next wire if it can. Any closer, the word
-/// "delivered" would seem to be about that wire's message.
+/// The number of empty cells that the label leaves before the next wire, if possible. With a
+/// smaller gap, the word "delivered" would seem to describe that wire's message.
 const GAP_BEFORE_WIRE: u16 = 4;
-/// How far "delivered" stays from other labels if it is apart from its own. Any closer, it would
-/// read as their first word.
+/// The minimum distance from other labels when the tag "delivered" is drawn apart from its own
+/// label. If the tag were closer, it would look like the first word of another label.
 const MARGIN_AROUND_LOOSE_TAG: Margin = Margin::new(8, 0);
 
-/// Returns `true` if waiting labels make way for the label of the `delivered` message.
+/// Returns `true` if the label of the `delivered` message takes priority over ordinary waiting
+/// labels. That is always so if the message is highlighted. In a lane with several rows, it is also
+/// so if a lesson scripted the delivery, or the delivery is a milestone.
 pub(super) fn is_important(delivered: &LaneMessage<'_>) -> bool {
     let prominence = delivered.view().prominence;
     prominence == Prominence::Highlighted
         || prominence <= Prominence::ImportantDelivery && delivered.column.lane.height > 1
 }
 
-/// The label, with the width that it has reserved.
+/// The delivered label, with the width that has been reserved for it.
 #[derive(Clone, Copy)]
 pub(super) struct DeliveredLabel<'a> {
     pub(super) message: LaneMessage<'a>,
     pub(super) width: u16,
-    /// `None` if the label is at its hub, where it gets its place together with the ports.
+    /// The reserved area, or `None` if the label is at its hub. In that case, `channel` places the
+    /// label together with the ports.
     pub(super) area_in_column: Option<Rect>,
 }
 
 impl<'a> DeliveredLabel<'a> {
-    /// Returns `None` if `lane` has no delivered message, or no room for it.
+    /// Reserves `width` cells for the label, and places it unless it belongs at its hub. Returns
+    /// `None` if `lane` has no delivered message, or no room for its label.
     pub(super) fn new(lane: &Lane<'a>, width: u16) -> Option<Self> {
         let message = lane.delivered?;
         let rows = message.column.rows();
@@ -61,15 +121,19 @@ impl<'a> DeliveredLabel<'a> {
         (x >= message.column.area.x).then_some(Self { message, width, area_in_column: Some(area) })
     }
 
-    /// Describes a label at its hub to the router.
+    /// Returns the kind of tree that makes `channel` place this label at its hub.
     pub(super) fn tree_kind(self, has_trail: bool) -> TreeKind {
         let preferred_width = self.message.label.compact_width();
         TreeKind::Delivered { min_width: self.width, preferred_width, has_trail }
     }
 }
 
-/// Returns the left edge of the column, where the trail can pass the waiting labels. With the column
-/// to itself, the label starts as near as it can to the middle, where its wire was before.
+/// Returns the `x` at which the label of `message` starts in its column.
+///
+/// That is normally the left edge, where the trail can pass the waiting labels. If nothing waits in
+/// the column and the lane has more than two rows, a label with a hub starts in the middle, where
+/// the wire was before the delivery. It shifts left as far as needed to end before the next
+/// column's wire.
 fn x_in_column(lane: &Lane<'_>, message: &LaneMessage<'_>) -> u16 {
     let column = message.column.area;
     let [left_edge, _] = message.column.edges();
@@ -80,7 +144,8 @@ fn x_in_column(lane: &Lane<'_>, message: &LaneMessage<'_>) -> u16 {
     before_next_wire.saturating_sub(message.label.compact_width()).clamp(left_edge, middle(column))
 }
 
-/// Words the label in `spot`, which grows toward the lane's other `texts` and `wires`.
+/// Builds the text of the delivered label. The label may extend to the right of `spot`, up to the
+/// lane's other `texts` and `wires`.
 pub(super) fn place_label(spot: &LabelSpot<'_>, texts: &[Rect], wires: &[Rect]) -> PlacedLabel {
     let own_bend = spot.route.map(|trail| trail.segments()[2]);
     let grown_up_to_wires = |gap| {
@@ -93,14 +158,17 @@ pub(super) fn place_label(spot: &LabelSpot<'_>, texts: &[Rect], wires: &[Rect]) 
     };
     let wire = if spot.route.is_some() { WireState::ShowsEnds } else { WireState::NotConsidered };
     let label = MessageLabel { wire, ..spot.message.label };
-    // The contents may come right up to a wire, but anything optional keeps its distance.
+    // The contents may end one cell before a wire. Optional parts, such as the tag, have to leave a
+    // wider gap.
     let room_for_contents = grown_up_to_wires(1).width.min(label.compact_width());
     let width = grown_up_to_wires(GAP_BEFORE_WIRE).width.max(room_for_contents);
     label.place(Rect { width, ..spot.area })
 }
 
-/// If the `label` in `spot` has no room for "delivered", returns a place for that word: on the trail
-/// or below the label, at most one row away. Anywhere else, it would seem to be about another label.
+/// Returns the position and the text of the tag "delivered", if the tag didn't fit in `label`.
+///
+/// The tag goes on or beside the trail, at most one row away from the label. Anywhere else, it
+/// would seem to describe another label. Returns `None` if there is no such place.
 pub(super) fn place_loose_tag(
     spot: &LabelSpot<'_>,
     label: &PlacedLabel,

@@ -1,12 +1,12 @@
-//! Draws the messages next to one process's box when they are folded, or there is no room for
-//! their labels (their text). Each message is then a *dot* in the color of its ballot:
+//! Draws messages as [dots](crate::tui::scene::picture), which happens if they are folded or there
+//! is no room for their labels. Each dot has the color of its ballot:
 //!
 //! ```text
 //! 2● 5●       waiting, each after the digit key that delivers it
 //! 3● L0 p1a   waiting alone, with words that say what it is
 //! +●●         waiting, without digits
 //! ▿●● held    can't be delivered
-//! held ●●▹║   held by the wall, ║, of a partition
+//! held ●●▹║   held at the wall of a partition
 //! ```
 //!
 //! A delivered or lost message gets no dot, because a dot would seem to be in flight.
@@ -26,7 +26,8 @@ use crate::tui::widgets::highlight::message_style;
 use crate::tui::widgets::text::{clipped_column_areas, display_width};
 use crate::tui::widgets::theme::{BOLD, DIM, KEYCAP, PLAIN};
 
-/// More dots than this can't be told apart at a glance, so their number is written instead.
+/// The maximum number of dots in a group. A larger group is written as a number, because it can't
+/// be counted at a glance.
 const MAX_DOTS: usize = 6;
 
 /// The messages to draw as dots.
@@ -61,7 +62,7 @@ impl<'a> Dots<'a> {
         self.labels.is_empty()
     }
 
-    /// If the dots stand for two labels, returns those of each.
+    /// If the dots stand for exactly two labels, splits them into one [`Dots`] per label.
     pub(super) fn split_pair(&self) -> Option<[Self; 2]> {
         self.labels.iter().map(|label| Self { labels: vec![*label] }).collect_array()
     }
@@ -75,8 +76,8 @@ impl<'a> Dots<'a> {
         self.labels.iter().any(|label| is_at_wall(label, direction))
     }
 
-    /// Writes the dots in `longest_format`, or in a shorter format if needed to fit `width`
-    /// columns. If nothing fits, writes only their count.
+    /// Writes the dots in `longest_format`, or in a shorter format if needed to fit in `width`
+    /// cells. If nothing fits, writes only their count.
     pub(super) fn format_to_fit(&self, longest_format: DotFormat, width: u16) -> DotRow<'a> {
         use DotFormat::{CountOnly, WithWords, WithoutWords};
         [WithWords, WithoutWords]
@@ -87,8 +88,8 @@ impl<'a> Dots<'a> {
             .unwrap_or_else(|| self.format(CountOnly))
     }
 
-    /// If the dots stand for one label that can be delivered, returns them with words that say what
-    /// it is, in at most `width` cells.
+    /// Returns the dots followed by a description, as in `3● L0 p1a`. Returns `None` unless the
+    /// dots stand for a single label that can be delivered, and the result fits in `width` cells.
     pub(super) fn named(&self, width: u16) -> Option<DotRow<'a>> {
         let lone =
             self.labels.iter().exactly_one().ok().filter(|label| label.message.is_deliverable())?;
@@ -112,8 +113,8 @@ impl<'a> Dots<'a> {
             row.push_text(format!("+{}", dots.count()));
             return row;
         }
-        // Held dots come first, unless a wall on the right holds any. Then they come last, next to
-        // that wall.
+        // Held dots normally come first. If any are held at a wall on the right, they come last, so
+        // that they are next to that wall.
         let do_held_dots_come_first = !self.is_any_held_at_wall(Direction::Right);
         for is_held in [do_held_dots_come_first, !do_held_dots_come_first] {
             let group = dots.clone().filter(|label| label.message.is_held() == is_held);
@@ -122,7 +123,8 @@ impl<'a> Dots<'a> {
                 continue;
             }
             if !row.pieces.is_empty() {
-                // With a single blank, "held for L0 4●" would read as one phrase.
+                // Put two spaces next to words. With only one, "held for L0 4●" would read as one
+                // phrase.
                 row.push_text(if format == DotFormat::WithWords { "  " } else { " " });
             }
             if is_held {
@@ -157,7 +159,7 @@ impl<'a> DotRow<'a> {
             |label: &MessageLabel<'_>| label.digit().filter(|_| format <= DotFormat::WithoutWords);
         let (mut with_digit, without_digit): (Vec<MessageLabel<'a>>, Vec<_>) =
             labels.iter().partition(|label| digit_of(label).is_some());
-        // Between two digits, the word "next" could belong to either.
+        // Put the next message last. Between two digits, the word "next" could belong to either.
         with_digit.sort_by_key(|label| (label.message.is_next, label.digit()));
         let groups = with_digit.chunk_by(|first, second| first.digit() == second.digit());
         for (index, group) in groups.enumerate() {
@@ -210,7 +212,7 @@ impl<'a> DotRow<'a> {
 
     fn push_dots(&mut self, labels: &[MessageLabel<'a>], format: DotFormat) {
         if shows_as_number(labels.len(), format) {
-            // A bare number would look like the digit of a message.
+            // Write a plus sign, because a bare number would look like the digit of a message.
             let count = Span::styled(format!("+{}", labels.len()), PLAIN);
             self.pieces.push((count, None));
             return;

@@ -1,4 +1,5 @@
-//! Places the *feet* of a lane's wires: the ends at the boxes beside which their messages wait.
+//! Places the [feet](super#glossary) of a lane's wires, by choosing an `x` for each tree in each
+//! column.
 //!
 //! ```text
 //!             │               │                   │    ╏         │
@@ -8,9 +9,12 @@
 //! ╭──── one tree ───────╮    ╭───── two trees ─────╮  ╭─ a tree and a trail ─╮
 //! ```
 //!
-//! A tree that owns all labels of a column takes its middle. Otherwise it takes the left edge or, if
-//! the column's other tree lies further left, the right edge. There is no room for a third.
-//! The trail of a delivered message may take the left edge even with the column to itself.
+//! If all waiting labels of a column belong to one tree, that tree's foot is in the middle of the
+//! column. Otherwise the first foot is at the left edge, and a second one is at the right edge.
+//! There is no room for a third.
+//!
+//! The delivered message adds some special cases. See [`delivered`](super::delivered) for an
+//! overview.
 
 use itertools::Itertools;
 use ratatui::layout::Rect;
@@ -19,10 +23,11 @@ use super::channel::{Foot, Tree, TreeKind, faces, middle};
 use super::delivered::DeliveredLabel;
 use super::lane::{Course, LaneMessage, TreeId};
 
-/// In a lower lane, a wire beside two labels is too short to show which of them it belongs to.
+/// The minimum lane height at which a solid wire may pass a label that doesn't belong to its tree.
+/// With fewer rows, the wire is too short to show which label it belongs to.
 const MIN_ROWS_TO_PASS_A_LABEL: u16 = 3;
 
-/// What the feet of a lane depend on.
+/// The labels of a lane, which determine where its feet go.
 pub(super) struct Feet<'a> {
     /// The messages that have a label, each with the index of its tree if it has a wire.
     pub(super) messages: Vec<(LaneMessage<'a>, Option<usize>)>,
@@ -30,8 +35,10 @@ pub(super) struct Feet<'a> {
 }
 
 impl<'a> Feet<'a> {
-    /// Returns a [`Tree`] for each of `ids`, or `None` if a column has no room for a foot. One more
-    /// tree follows if a delivered label without a wire needs a place at its hub.
+    /// Returns a [`Tree`] with its feet for each of `ids`. If the delivered label is at its hub and
+    /// has no trail, an extra tree for that label comes last.
+    ///
+    /// Returns `None` if a column has no room for a foot.
     pub(super) fn trees<'t>(&self, ids: impl Iterator<Item = &'t TreeId>) -> Option<Vec<Tree>> {
         let mut trees = Vec::new();
         for (index, id) in ids.enumerate() {
@@ -51,8 +58,11 @@ impl<'a> Feet<'a> {
         Some(trees)
     }
 
-    /// Returns a tree that puts the label where its sender's column begins, or else where its hub
-    /// does.
+    /// Returns a tree without wires for a delivered label that is at its hub and has no trail.
+    ///
+    /// The tree's foot is a placeholder that tells `channel` where the label should start. It is at
+    /// the left edge of the sender's column if that edge is across from the hub, and otherwise at
+    /// the left end of the hub.
     fn label_without_trail(&self) -> Option<Tree> {
         let label @ DeliveredLabel { message, area_in_column, .. } = self.delivered?;
         if area_in_column.is_some() || !self.messages.contains(&(message, None)) {
@@ -68,11 +78,13 @@ impl<'a> Feet<'a> {
         self.messages.iter().filter(move |(_, own)| *own == Some(tree)).map(|(message, _)| message)
     }
 
+    /// Returns the foot of `tree` in the column of `message`, or `None` if there is no room for it.
     fn foot(&self, message: &LaneMessage<'_>, tree: usize) -> Option<Foot> {
         let (column, edges @ [left_edge, right_edge]) =
             (message.column.area, message.column.edges());
         let fixed = |x| Foot { x, column, may_slide: false };
-        // The label of a delivered request starts with the arrowhead at its foot.
+        // The label of a delivered request starts with the arrowhead of its trail, so the trail's
+        // tree has its foot there. Any other tree uses the right edge.
         if let Some(DeliveredLabel { message: request, area_in_column: Some(label), .. }) =
             self.delivered
             && request.column.area == column
@@ -86,7 +98,8 @@ impl<'a> Feet<'a> {
         let mut labels = in_column.clone().filter(|(other, _)| other.course() != Course::AtHub);
         let is_trail = message.course() == Course::AtHub;
         if labels.all(|(_, other_tree)| *other_tree == Some(tree)) {
-            // A trail that is straight at the left edge leaves the most room for other ports.
+            // If the lane has other labels, put the trail at the left edge, provided that it can be
+            // straight there. That leaves the most room at the hub for other ports.
             let makes_room = is_trail && self.messages.len() > 1 && faces(message.hub?, left_edge);
             return Some(Foot {
                 x: if makes_room { left_edge } else { middle(column) },
@@ -98,8 +111,9 @@ impl<'a> Feet<'a> {
             return None;
         }
         let wired = in_column.filter_map(|(other, tree)| Some((other, (*tree)?)));
-        // Waiting wires keep to the side of their hubs. A trail takes the side away from the other
-        // tree's bus, which it would have to cross.
+        // Decide which tree gets the left edge. Normally it is the tree whose hub is further left.
+        // If one of the trees is the trail of a reply, compare the trees' columns instead. The
+        // trail then gets the edge away from the other tree's bus, and doesn't have to cross it.
         let has_trail = wired.clone().any(|(other, _)| other.course() == Course::AtHub);
         let from_left = wired.sorted_by_key(|(other, tree)| {
             let columns =

@@ -49,7 +49,7 @@ impl<'a> StyledField<'a> {
         Self { field, emphasized_value: vote_for_newly_chosen.or(changed) }
     }
 
-    /// Formats `name: value` in at most `max_rows` lines of `width` columns.
+    /// Formats `name: value` in at most `max_rows` lines of `width` cells.
     ///
     /// A list that doesn't fit shows its last entries. If that would hide the emphasized entry, the
     /// list starts at that entry. In a narrow box, the name is shortened or left out.
@@ -84,7 +84,7 @@ impl<'a> StyledField<'a> {
         vec![self.highlight(0, &first_fitting_text(texts, width))]
     }
 
-    /// Returns the value without its name, in one line of `width` columns.
+    /// Returns the value without its name, in one line of `width` cells.
     pub(super) fn value_line(self, width: u16) -> Line<'static> {
         if self.field.is_lost_in_crash {
             return Line::styled("lost", DIM);
@@ -127,8 +127,9 @@ impl<'a> StyledField<'a> {
             ProcessField::Log | ProcessField::Decisions => {
                 highlight_notation_as_chosen(text, style)
             }
-            // `⟨1, B → A⟩` is the point of phase 1. In reverse video, it would stand out less than
-            // the p2a messages below it.
+            // Give a replaced proposal, such as `⟨1, B → A⟩`, a colored background, because it is
+            // the key result of phase 1. In reverse video, it would stand out less than the p2a
+            // messages below it.
             ProcessField::Proposals if text.contains('→') => {
                 highlight_notation(text, WARNING_FILL)
             }
@@ -198,7 +199,8 @@ struct ListLayout {
 impl ListFormatter<'_> {
     /// Returns `None` if the list is empty or not even one entry fits.
     fn format(self) -> Option<Vec<Line<'static>>> {
-        // `+1⟨2,A⟩` looks like a multiplier, so it is only for a list that could show no entry otherwise.
+        // Omit the word "more" only if no entry would fit otherwise, because the count in `+1⟨2,A⟩`
+        // looks like a multiplier.
         self.lines().or_else(|| Self { says_more: false, ..self }.lines())
     }
 
@@ -255,9 +257,11 @@ impl ListFormatter<'_> {
         }
     }
 
-    /// Lays out the longest of `ranges` that fits. They must come shortest first.
+    /// Lays out the longest of `ranges` that fits. The ranges must be ordered from shortest to
+    /// longest.
     fn longest_fitting(self, ranges: impl Iterator<Item = Range<usize>>) -> Option<ListLayout> {
-        // The whole list needs no count, so it may fit although a part of it doesn't.
+        // Try the whole list separately. It needs no `+1 more`, so it may fit even if a part of it
+        // doesn't.
         let whole = self.lay_out(0..self.styled.field.values.len());
         let fitting = ranges.take_while(|shown| self.wrap(shown.clone(), Spacing::None).is_some());
         whole.or_else(|| self.lay_out(fitting.last()?))
@@ -307,7 +311,8 @@ impl ListFormatter<'_> {
         }
     }
 
-    /// Returns the least that keeps a count apart from the next entry. A bracket needs no blank.
+    /// Returns the separator between a count such as `+1` and the next entry. It is a space, unless
+    /// the entry starts with a bracket.
     fn gap_after_count(self) -> &'static str {
         if self.styled.single_value().starts_with('⟨') { "" } else { " " }
     }

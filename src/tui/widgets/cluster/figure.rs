@@ -21,12 +21,12 @@ use super::measure::needed_rows_in_figure;
 use super::node::MIN_PADDED_BOX_WIDTH;
 use crate::tui::scene::picture::ClusterPicture;
 
-/// The width that is tried first, in columns.
+/// The minimum width of a figure, in cells.
 const MIN_WIDTH: u16 = 80;
-/// The blank columns after a message's label, which keep it apart from its neighbor.
+/// The number of empty cells after a label, which separate it from its neighbor.
 const LABEL_GAP: u16 = 2;
 
-/// Draws the cluster as tall as its contents, and as wide as they need, up to `max_width` columns.
+/// Draws the cluster as tall and as wide as its contents need, but at most `max_width` cells wide.
 ///
 /// Returns `None` if even the narrowest boxes don't fit in `max_width`.
 pub(in crate::tui::widgets) fn render_to_fit(

@@ -1,17 +1,21 @@
-//! The label of a message, in the longest wording that fits.
+//! Writes the [label](crate::tui::scene::picture) of a message, in the longest wording that fits.
 //!
 //! ```text
 //! 2▴✗ A0→L0 p2b(0.1, 1) ×2 rejects 0.0 next
 //! ```
 //!
-//! Its parts are the digit (`2`), the arrowhead (`▴`), the cross of a rejection (`✗`), the
-//! *ends*, which are its sender and receiver (`A0→L0`), the *contents* (`p2b(0.1, 1)`), the number
-//! of copies (`×2`), the *note* (`rejects 0.0`, `late`, `held` or `lost`) and the *tag* (`next`).
-//! [`MessageLabel::wordings`] lists the order in which a narrow label drops these parts.
+//! From left to right, the parts are:
 //!
-//! The digit is the key that delivers the message. A *held* message can't be delivered, because its
-//! link is cut or its receiver is down. Messages that differ only in slot and command may share a
-//! label: `p2a(0.1) slots 1–3`.
+//! - the digit, `2`
+//! - the arrowhead, `▴`, and the cross that marks a rejection, `✗`
+//! - the *ends*, which are the sender and the receiver: `A0→L0`
+//! - the *contents*: `p2b(0.1, 1)`
+//! - the number of copies, `×2`
+//! - the *note*, such as `rejects 0.0`, `late`, `held` or `lost`
+//! - the tag, `next`
+//!
+//! [`MessageLabel::wordings`] lists the order in which a narrow label drops these parts. Messages
+//! that differ only in slot and command may share a label: `p2a(0.1) slots 1–3`.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -44,7 +48,7 @@ pub(super) enum Direction {
 }
 
 impl Direction {
-    /// Returns the arrowhead of a wire (a line between two boxes), or of a message that stands out.
+    /// Returns the arrowhead of a wire, or of a label that is highlighted or just delivered.
     pub(super) const fn large_arrowhead(self) -> char {
         self.pick_symbol(['▲', '▼', '◀', '▶'])
     }
@@ -93,10 +97,10 @@ pub(super) struct MessageLabel<'a> {
     pub(super) wire: WireState,
 }
 
-/// Whether a label can leave it to a wire to show where its message is going.
+/// Whether a wire shows where a message is going, which affects the ends that its label names.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum WireState {
-    /// The label names the ends of its message as far as it has room.
+    /// The wire is ignored. The label names as many ends as it has room for.
     NotConsidered,
     /// A wire shows the ends and the direction of the message, so the label need not.
     ShowsEnds,
@@ -144,8 +148,8 @@ enum NamedEnds {
 enum Contents {
     /// The message, with the pvalues of a p1b.
     WithPvalues(Detail),
-    /// The message without spaces, and with no brackets around a single pvalue. At 80 columns, that
-    /// leaves room for a wire beside the p1b that wins an election.
+    /// The message without spaces, and with no brackets around a single pvalue. On an 80-column
+    /// screen, this form leaves room for a wire beside the p1b that wins an election.
     WithBarePvalue,
     /// The message, with only the commands of the pvalues.
     WithShortPvalues(Detail),
@@ -183,8 +187,8 @@ impl MessageLabel<'_> {
         self.width_of(self.shortest_ends(), contents) + display_width(&self.required_tag())
     }
 
-    /// Like [`Self::compact_width`], but the pvalues of a p1b may be reduced to their commands or to
-    /// their number, and a rejection to its kind and its note.
+    /// Like [`Self::compact_width`], but the pvalues of a p1b may be reduced to their commands or
+    /// to their number. A rejection is reduced to its kind and its note.
     pub(super) fn short_width(self) -> u16 {
         let width_of = |contents| self.width_of(self.shortest_ends(), contents);
         if self.message.is_rejection() {
@@ -212,8 +216,8 @@ impl MessageLabel<'_> {
         self.width_of(self.shortest_ends(), contents) + display_width(&self.tag())
     }
 
-    /// Returns the width of the longest wording that fits in `max_width` columns. It is the same
-    /// whether or not the label is tagged or highlighted.
+    /// Returns the width of the longest wording that fits in `max_width` cells. The result doesn't
+    /// depend on whether the label has a tag or is highlighted.
     pub(super) fn width_without_tag(self, max_width: u16) -> u16 {
         let message = &MessageView { prominence: Prominence::Waiting, ..self.message.clone() };
         display_width(&MessageLabel { message, ..self }.longest_text_within(max_width))
@@ -224,7 +228,7 @@ impl MessageLabel<'_> {
         display_width(&self.text(wording))
     }
 
-    /// Returns `true` if the label can be written in `width` columns without being cut off.
+    /// Returns `true` if the label can be written in `width` cells without being cut off.
     pub(super) fn fits(self, width: u16) -> bool {
         self.min_uncut_width() <= width
     }
@@ -235,18 +239,19 @@ impl MessageLabel<'_> {
         display_width(&text) + display_width(&self.required_tag())
     }
 
-    /// Returns the words that follow the label, with their separator, or an empty string.
+    /// Returns the tag with the separator before it, or an empty string if there is no tag.
     pub(super) fn tag(self) -> String {
         let tag = self.picture.tag(self.message);
-        // "late next" would read as one phrase.
+        // Add a comma after "late", because "late next" would read as one phrase.
         let comma = if self.message.is_late_rejection() { "," } else { "" };
         tag.map_or_else(String::new, |tag| format!("{comma} {tag}"))
     }
 
-    /// Returns the tag if the label would mislead without it, and otherwise an empty string.
+    /// Returns the tag if the label would be misleading without it, and otherwise an empty string.
     ///
-    /// A delivered message is drawn at its receiver, and without "delivered" it would seem to be
-    /// waiting there. That can't happen to an acceptor's reply, which waits at the acceptor.
+    /// A delivered message is drawn at its receiver, so without "delivered" it would seem to be
+    /// still waiting there. An acceptor's reply doesn't need the tag, because such replies wait at
+    /// the acceptor and not at their receiver.
     fn required_tag(self) -> String {
         let is_from_acceptor = matches!(self.message.envelope.from, ProcessId::Acceptor(_));
         if self.message.is_just_delivered() && !is_from_acceptor {
@@ -262,7 +267,8 @@ impl MessageLabel<'_> {
         let has_room_for_tag = self.compact_width_with_tag() <= room.width;
         let tag = if has_room_for_tag { self.tag() } else { self.required_tag() };
         let lacks_tag = tag != self.tag();
-        // Without a fill, only a wider gap shows which label the word "next" belongs to.
+        // Leave an extra cell after "next" if the label has no colored background. Only that gap
+        // then shows which label the word belongs to.
         let has_gap = self.message.prominence == Prominence::Next
             && !tag.is_empty()
             && self.compact_width_with_tag() < room.width;
@@ -286,8 +292,9 @@ impl MessageLabel<'_> {
         }
     }
 
-    /// Returns the words that may follow the message's dot, the longest first. They leave out the
-    /// contents, which would come and go with the wire in the middle of the column.
+    /// Returns the descriptions that may follow the message's dot, the longest first. They omit the
+    /// contents, which would appear and disappear depending on whether a wire runs through the
+    /// middle of the column.
     pub(super) fn words_for_dot(self) -> [String; 2] {
         let Envelope { from, to, message } = self.message.envelope;
         let kind = message.kind();
@@ -317,15 +324,18 @@ impl MessageLabel<'_> {
         truncate(&self.text(kind_only), width)
     }
 
-    /// Returns the columns that `wording` must leave free. A label that fills its room runs into
-    /// its neighbor, as in "next 7". It does so only if a shorter wording would say less.
+    /// Returns the number of cells that must stay empty after a label with this `wording`.
+    ///
+    /// Without a gap, the label runs into its neighbor, as in "next 7". The gap is required only if
+    /// the label can be shortened without losing information, by dropping spaces or a receiver that
+    /// its position already shows.
     fn gap_after(self, wording: Wording) -> u16 {
         let has_spaces = matches!(wording.contents, Contents::WithPvalues(Detail::Full));
         let is_at_receiver = self.anchor == self.message.envelope.to;
         let may_omit_receiver = is_at_receiver && self.wire != WireState::Missing;
         let has_shorter_form = wording.ends == NamedEnds::Both && (has_spaces || may_omit_receiver);
         if has_shorter_form && self.message.is_in_flight() {
-            // A highlight is padded with a blank of its own.
+            // A highlighted label needs one more cell, because its background ends with a space.
             1 + u16::from(self.is_highlighted())
         } else {
             0
@@ -348,15 +358,15 @@ impl MessageLabel<'_> {
             highlight_notation(&text, style)
         };
         line.spans.splice(0..0, keycap);
-        // The tag differs only in weight. In another color, "delivered" would look like a heading
-        // for the labels below it.
+        // Give the tag the label's color, and change only its boldness. In another color,
+        // "delivered" would look like a heading for the labels below it.
         let tag_style = if self.is_highlighted() { style.not_bold() } else { style.patch(BOLD) };
         line.push_span(Span::styled(tag, tag_style));
         line
     }
 
-    /// Returns what follows the tag if there is room: a blank that pads a highlight, or the time
-    /// until the message arrives.
+    /// Returns the text that follows the tag if there is room: a space that pads a highlight, or
+    /// the time until the message arrives.
     fn text_after_tag(self) -> String {
         if self.is_highlighted() {
             " ".to_owned()
@@ -372,8 +382,16 @@ impl MessageLabel<'_> {
 
     /// Returns the wordings in order of preference.
     ///
-    /// A label first gives up the spaces in its contents, then the names of its ends, then the
-    /// brackets around a single pvalue, the pvalues' ballots and slots, their commands, and its note.
+    /// As its room shrinks, a label drops these parts, in this order:
+    ///
+    /// 1. the spaces in its contents
+    /// 2. the names of its ends
+    /// 3. the brackets around a single pvalue
+    /// 4. the ballots and slots of its pvalues
+    /// 5. the commands of its pvalues
+    /// 6. its note
+    ///
+    /// A part can come back if dropping a later part makes room for it.
     fn wordings(self) -> Vec<Wording> {
         use Contents::{WithBarePvalue, WithPvalueCount, WithPvalues, WithShortPvalues};
         use Detail::{Compact, Full, Minimal};
@@ -405,7 +423,8 @@ impl MessageLabel<'_> {
                 has_note,
                 has_space_after_arrowhead: false,
             });
-            // The narration of a delivered rejection names its ballot, so the note matters more.
+            // For a delivered rejection, drop the contents before the note. The narration already
+            // names the rejection's ballot.
             if has_note && self.message.is_just_delivered() && self.message.is_rejection() {
                 wordings.push(Wording {
                     has_note,
@@ -419,7 +438,9 @@ impl MessageLabel<'_> {
         wordings
     }
 
-    /// Returns the last resort: `p1a(0.0)` or, beside an end or "delivered", just `p1a`.
+    /// Returns the wording of last resort. It has only the kind of message, such as `p1a`, if the
+    /// label names an end or the message has been delivered. Otherwise it has the minimal contents,
+    /// such as `p1a(0.0)`.
     fn shortest_wording(self) -> Wording {
         let ends = self.shortest_ends();
         let contents = if ends == NamedEnds::Neither && !self.message.is_just_delivered() {
@@ -435,7 +456,9 @@ impl MessageLabel<'_> {
         use NamedEnds::{Both, Neither, Receiver, Sender};
         let is_at_receiver = self.anchor == self.message.envelope.to;
         if self.message.is_just_delivered() {
-            // A reply has left its sender's column, and may now stand above another acceptor.
+            // Always name the sender of a delivered reply, because its label has moved to the hub
+            // and may now be above another acceptor. A request may omit its sender if it has a
+            // trail.
             let may_omit_sender = self.wire == WireState::ShowsEnds && is_at_receiver;
             return if may_omit_sender { &[Both, Sender, Neither] } else { &[Both, Sender] };
         }
@@ -477,7 +500,8 @@ impl MessageLabel<'_> {
         if wording.has_note {
             text.extend(self.note());
         } else if self.message.rejection == Some(Rejection::Ignored) {
-            // Without color, only this word tells it from the rejection that has preempted.
+            // Keep "late" even if the note is dropped. On a screen without color, only this word
+            // distinguishes an ignored rejection from one that has preempted the leader.
             text += " late";
         }
         text
@@ -508,8 +532,8 @@ impl MessageLabel<'_> {
         }
     }
 
-    /// Returns the digit, or a blank in its place, so that a label doesn't shift when it gets a
-    /// digit.
+    /// Returns the digit. A label without a digit may get a space instead, so that it doesn't shift
+    /// when it gets a digit.
     fn digit_text(self) -> String {
         let reserves_digit_column = self.picture.shows_digits || self.message.digit.is_some();
         match self.digit() {
@@ -564,7 +588,8 @@ impl MessageLabel<'_> {
                 None => NEUTRAL_FILL,
             },
             (_, MessageState::JustLost) => FAULT,
-            // In free play, a bold label without a fill is the next one.
+            // In free play, don't make a rejection bold unless it is next, because bold text
+            // without a colored background marks the next message there.
             _ if is_rejection && self.picture.mode.is_free_play() && !self.message.is_next => color,
             _ if is_rejection => color.patch(BOLD),
             (_, MessageState::JustDelivered) => color,

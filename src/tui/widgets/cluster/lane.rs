@@ -1,8 +1,5 @@
-//! Sorts the messages of a picture into *lanes*, the gaps between the rows of boxes.
-//!
-//! A message waits in the column of the box at one of its ends. The box at its other end is its
-//! *hub*, if that is right across the lane. Wires with the same hub and direction form a *tree*,
-//! except that rejections and a delivered reply have trees of their own.
+//! Sorts the messages of a picture into [lanes](super#glossary), and finds the column, the hub and
+//! the tree of each message.
 
 use itertools::Itertools;
 use ratatui::layout::Rect;
@@ -14,10 +11,11 @@ use super::layout::ClusterLayout;
 use crate::engine::protocol::ProcessId;
 use crate::tui::scene::picture::{ClusterPicture, MessageView, Prominence, Rejection, Stroke};
 
-/// A takeover leaves up to four messages at three acceptors, and a duel has up to six.
+/// The maximum number of folded messages in a [quiet](Lane::is_quiet) lane. With three acceptors,
+/// this covers a takeover, which leaves up to four messages, but not a duel, which has up to six.
 const MAX_FOLDED_IN_QUIET_LANE: usize = 4;
 
-/// The messages of one lane. The wall of a partition divides a lane in two.
+/// The messages of one lane, on one side of a partition.
 pub(super) struct Lane<'a> {
     pub(super) picture: &'a ClusterPicture<'a>,
     pub(super) area: Rect,
@@ -25,7 +23,8 @@ pub(super) struct Lane<'a> {
     pub(super) delivered: Option<LaneMessage<'a>>,
     /// The other messages, column by column. Within a column, the most prominent comes first.
     pub(super) stacks: Vec<Vec<LaneMessage<'a>>>,
-    /// Whether so few messages are folded that words beside each dot leave the picture calm.
+    /// Whether only a few messages are folded. Two dots in one column can then each get a
+    /// description without cluttering the picture.
     pub(super) is_quiet: bool,
 }
 
@@ -37,7 +36,8 @@ pub(super) struct LaneMessage<'a> {
     pub(super) hub: Option<Rect>,
     /// Whether the hub is the only box in its row.
     is_hub_alone: bool,
-    /// Its rank by age, from 0 for the oldest. No two messages have the same.
+    /// The message's rank in [`ClusterPicture::messages`], where the oldest message in flight comes
+    /// first. The rank is unique, so it also identifies the message.
     pub(super) age_rank: usize,
 }
 
@@ -54,11 +54,12 @@ pub(super) struct TreeId {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::enum_variant_names, reason = "`To` and `From` would suggest an envelope's ends")]
 pub(super) enum Course {
-    /// It has been delivered to the hub. Its label is there, so no other can share its wire.
+    /// The message has been delivered to the hub. Its label is at the port, so no other message can
+    /// share its wire.
     AtHub,
-    /// It is on its way to the hub, like a p1b.
+    /// The message is on its way to the hub, like a p1b.
     ToHub,
-    /// It comes from the hub, like a p1a.
+    /// The message comes from the hub, like a p1a. It may be waiting or just delivered.
     FromHub,
 }
 
@@ -94,7 +95,8 @@ impl<'a> Lane<'a> {
 }
 
 impl<'a> LaneMessage<'a> {
-    /// Returns all messages with a label of their own, unless neither of their ends has a box.
+    /// Returns the messages of the picture with their columns. Skips a message if it is merged into
+    /// the label of another, or if neither its sender nor its receiver has a box.
     pub(super) fn all(layout: &ClusterLayout<'a>) -> impl Iterator<Item = Self> {
         // Hundreds of messages may wait on one link, so its column is cached.
         let mut places = FxHashMap::default();
@@ -134,7 +136,8 @@ impl<'a> LaneMessage<'a> {
         self.label.picture.stroke(self.view())
     }
 
-    /// Returns the tree of its wire, or `None` if it has no hub or the picture gives it no wire.
+    /// Returns the tree of the message's wire, or `None` if the message has no hub or the picture
+    /// gives it no wire.
     pub(super) fn tree(&self) -> Option<TreeId> {
         self.stroke()?;
         Some(TreeId {
@@ -145,13 +148,15 @@ impl<'a> LaneMessage<'a> {
         })
     }
 
-    /// Returns `true` if a leader has just sent it to an acceptor, and it may have a wire.
+    /// Returns `true` if a leader has just sent the message to an acceptor, and the message can
+    /// have a wire.
     pub(super) fn is_in_new_broadcast(&self) -> bool {
         let is_to_acceptor = matches!(self.view().envelope.to, ProcessId::Acceptor(_));
         self.view().is_just_sent && is_to_acceptor && self.tree().is_some()
     }
 
-    /// Sorts the most prominent message first, and among equals one that has a row and a digit.
+    /// Returns a key that sorts the most prominent message first. Ties go to a message whose
+    /// assigned row exists in this lane, and then to a message with a digit.
     fn sort_key(&self) -> impl Ord + use<> {
         let MessageView { prominence, assigned_row, digit, .. } = *self.view();
         let has_row = assigned_row.is_some_and(|row| u16::from(row) < self.column.lane.height);

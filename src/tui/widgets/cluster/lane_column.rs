@@ -1,9 +1,8 @@
-//! Finds the column in which a message is drawn. Messages wait in a *lane*, the gap between two
-//! rows of process boxes, which has a column for each box.
+//! Finds the [column](super#glossary) in which a message is drawn.
 //!
-//! A message normally waits in the column of its *anchor*, which is either its sender or its
-//! receiver (see [`MessageState::anchor_and_other_end`]). A message that a partition holds back
-//! waits next to the partition's wall, `║`, instead:
+//! A message normally waits in the column of its
+//! [anchor](crate::engine::timeline::anchor_in_flight). A message that a partition holds back waits
+//! next to the wall instead:
 //!
 //! ```text
 //!  1▾ L0 p1a(0.0)                 held ●▹ ║
@@ -24,9 +23,10 @@ use crate::tui::scene::picture::{MessageState, MessageView};
 /// The column of a lane in which a message waits.
 #[derive(Clone, Copy)]
 pub(super) struct LaneColumn {
-    /// The sender or the receiver, whichever owns the column.
+    /// The process at which the message waits: either its sender or its receiver.
     pub(super) process: ProcessId,
-    /// As high as the lane, and as wide as a box. Two columns have the same area or don't overlap.
+    /// The area, which is as high as the lane and as wide as a box. The areas of two columns are
+    /// either equal or disjoint.
     pub(super) area: Rect,
     /// The whole lane, up to the walls of a partition.
     pub(super) lane: Rect,
@@ -38,7 +38,7 @@ pub(super) struct LaneColumn {
 enum Placement {
     AboveBox,
     BelowBox,
-    /// The wall that holds the message back, which is in this direction.
+    /// The column is next to the wall that holds the message back. The wall is in this direction.
     AtWall(Direction),
 }
 
@@ -120,11 +120,12 @@ impl LaneColumn {
         if envelope.to == self.process { toward_box } else { toward_box.opposite() }
     }
 
-    /// Returns the *hub* of `envelope`: the box at its other end, if that is right across the lane.
+    /// Returns the hub of `envelope`, or `None` if it has none.
     pub(super) fn hub(self, layout: &ClusterLayout<'_>, envelope: &Envelope) -> Option<Rect> {
         let other_end = if self.process == envelope.from { envelope.to } else { envelope.from };
         let [own_box, hub] = layout.boxes_across_one_lane(self.process, other_end)?;
-        // Above a row of more boxes, or at a wall, a message may wait in another box's column.
+        // A message has no hub if it waits in the column of some other box. That can happen at a
+        // wall, or if the lane's columns line up with a row that has more boxes.
         (own_box.x == self.area.x && own_box.width >= self.area.width).then_some(hub)
     }
 
@@ -133,7 +134,8 @@ impl LaneColumn {
         [self.area.x + 1, self.area.right() - 2]
     }
 
-    /// Returns the `x` that labels leave free, so that they don't run into each other.
+    /// Returns the `x` of the cell that stays empty before each label, so that the labels of
+    /// neighboring columns don't run together.
     fn gutter_x(self) -> u16 {
         let padding = u16::from(self.area.width >= MIN_PADDED_BOX_WIDTH);
         self.area.x + padding
@@ -152,7 +154,7 @@ impl LaneColumn {
         Rect::new(left, self.lane.y, width, self.lane.height).intersection(self.lane)
     }
 
-    /// Returns the rows of [`Self::label_area`], the one next to the box first.
+    /// Returns the rows of [`Self::label_area`], starting next to the box.
     pub(super) fn rows(self) -> Vec<Rect> {
         let mut rows: Vec<Rect> = self.label_area().rows().collect();
         if self.placement != Placement::BelowBox {
@@ -161,11 +163,13 @@ impl LaneColumn {
         rows
     }
 
-    /// Like [`Self::rows`], but labels first take the inner rows, then the one next to the box,
-    /// which is for arrowheads, and last the farthest, which are for buses.
+    /// Returns the rows in the order in which labels fill them. The inner rows come first. Then
+    /// comes the row next to the box, which is better left for arrowheads. The farthest rows come
+    /// last, because buses need them.
     pub(super) fn rows_in_filling_order(self) -> Vec<Rect> {
         let mut rows = self.rows();
-        // Only acceptors reply at once, so that requests and replies each need a bus.
+        // Above the acceptors, keep two rows for buses if the lane is tall enough. Only acceptors
+        // reply immediately, so their lane needs one bus for requests and another for replies.
         let is_at_acceptor = matches!(self.process, ProcessId::Acceptor(_));
         let bus_rows = if is_at_acceptor && rows.len() > 3 { 2 } else { 1 };
         if rows.len() > bus_rows {

@@ -1,4 +1,4 @@
-//! Places the boxes of the processes, and the lanes: the gaps above them, in which messages wait.
+//! Places the boxes of the processes, and the [lanes](super#glossary) above them.
 //!
 //! ```text
 //!      no quorum: 1 of 3   ║  quorum: 2 of 3 acceptors     the caption row
@@ -8,7 +8,6 @@
 //! ╭ Acceptor A0 ─────────╮ ║ ╭ Acceptor A1 ─────────╮                │ a RoleBand
 //! │ ballot_num: 0.0      │ ║ │ ballot_num: 0.0      │      text rows │
 //! ╰──────────────────────╯ ║ ╰──────────────────────╯                ┘
-//!                          └ the wall between two sides of a partition
 //! ```
 //!
 //! **No message moves a box.** The layout depends on the area, on which processes and fields are
@@ -17,16 +16,21 @@
 //!
 //! Every box and lane starts at its minimum height, and grows toward a *comfortable* height that
 //! suits a typical run. Spare rows are handed out from the acceptors upward, in two rounds. In the
-//! first round, each box and lane gets only half of what it lacks. Once all are comfortable, the
-//! lanes get most of the remaining rows.
+//! first round, each box and lane gets only half of the rows that it lacks. Once all heights are
+//! comfortable, the lanes get most of the remaining rows.
 //!
 //! On a lesson's page, each box and lane also has a *needed* height, which fits its contents at
-//! every step of the page. If the rule above falls short of a needed height, the rows are handed
-//! out again, starting with the needed heights. The labels with which a question or a task opens
-//! come first of all. If the page lists `clients` but not `details`, their boxes come right after
-//! the needed heights. Then come the rows in which the page's wires turn.
+//! every step of the page. If the rule above leaves any of them too short, the rows are handed out
+//! again, in this order:
 //!
-//! The replicas and leaders may leave room beside them for the *grids* of logs and of votes.
+//! 1. Rows for the labels that the user chooses from at the start of a question or a task.
+//! 2. The needed heights.
+//! 3. Rows for the clients, if the picture shows them and [doesn't show
+//!    details](ClusterPicture::shows_details).
+//! 4. Rows for the buses of the page's wires.
+//! 5. The comfortable heights, as above.
+//!
+//! The replicas and leaders may leave room beside them for the *grids*, which show logs and votes.
 
 use std::collections::BTreeMap;
 use std::convert::identity;
@@ -53,7 +57,8 @@ pub(in crate::tui::widgets) const MAX_BOX_WIDTH: u16 = 44;
 const SPARE_ROWS_PER_EXTRA_LIST_ROW: u16 = 8;
 /// A lane grows to at most this multiple of its comfortable height.
 const MAX_LANE_GROWTH_FACTOR: u16 = 3;
-/// The limit if no clients are drawn. No arrow crosses the top lane then, so it needs few rows.
+/// The height up to which the top lane grows if no clients are drawn. No wire crosses that lane
+/// then, so it needs few rows.
 const MAX_TOP_LANE_ROWS: u16 = 3;
 const WALL_WIDTH: u16 = 3;
 const GRID_MARGIN: Margin = Margin::new(1, 0);
@@ -68,7 +73,7 @@ pub(super) struct NodeBoxAndLane {
     pub(super) lane: Rect,
 }
 
-/// The processes on one side of a partition, and the columns that they occupy.
+/// The processes on one side of a partition, and the area that they occupy.
 #[derive(Clone)]
 pub(super) struct PartitionSide<'a> {
     pub(super) view: &'a SideView,
@@ -80,7 +85,8 @@ pub(super) struct ClusterLayout<'a> {
     pub(super) picture: &'a ClusterPicture<'a>,
     pub(super) nodes: Vec<NodeBoxAndLane>,
     pub(super) clients: Vec<(ProcessId, Rect)>,
-    /// One row above everything else, for the labels of servers or of a partition.
+    /// The row above everything else, which names the servers or describes a partition. Its height
+    /// is zero if it isn't needed.
     pub(super) caption: Rect,
     /// A cluster that is not partitioned has a single side.
     pub(super) sides: Vec<PartitionSide<'a>>,
@@ -92,18 +98,20 @@ pub(super) struct ClusterLayout<'a> {
 pub(in crate::tui::widgets) struct GridAreas {
     pub(in crate::tui::widgets) beside_replicas: Option<Rect>,
     pub(in crate::tui::widgets) beside_leaders: Option<Rect>,
-    /// The columns of the largest side of a partition.
+    /// The area of the largest side of a partition.
     pub(in crate::tui::widgets) largest_side: Rect,
 }
 
-/// The rows of the lane above a box, and those inside the box.
+/// The height of the lane above a box, and the number of text rows inside the box.
 #[derive(Clone, Copy, Default)]
 pub(super) struct LaneAndTextRows {
     pub(super) lane: u16,
     pub(super) text: u16,
-    /// The part of `lane` for messages that the reader has to choose between. It is given out first.
+    /// The rows of `lane` for the messages that the user has to choose from. These rows are handed
+    /// out first.
     pub(super) choices: u16,
-    /// `lane`, plus the rows in which wires turn. Those are given out after the text has its rows.
+    /// The height of the lane including rows for buses. Those extra rows are handed out after the
+    /// boxes have their text rows.
     pub(super) lane_with_wires: u16,
 }
 
@@ -150,8 +158,9 @@ impl<'a> ClusterLayout<'a> {
             .or_else(|| lay_out(bands_with_replicas_beside_leaders(picture)?, None))
     }
 
-    /// Computes a layout of `width` columns in which every box and lane has its needed height.
-    /// Returns it with the area that it covers, or `None` if the boxes don't fit side by side.
+    /// Computes a layout that is `width` cells wide, in which every box and lane has its needed
+    /// height. Returns the layout with the area that it covers, or `None` if the boxes don't fit
+    /// side by side.
     pub(super) fn at_needed_height(
         picture: &'a ClusterPicture<'a>,
         width: u16,
@@ -186,8 +195,8 @@ impl<'a> ClusterLayout<'a> {
             .unwrap_or_default()
     }
 
-    /// Widens the area `rows` within the partition's `side`, up to a wall, a grid or the cluster's
-    /// edge.
+    /// Extends `rows` to the left and right within the partition's `side`, until it reaches a wall,
+    /// a grid or the edge of the cluster.
     pub(super) fn widen_to_walls(&self, side: usize, rows: Rect) -> Rect {
         let columns = self.sides[side].area.outer(Margin::new(WALL_WIDTH / 2, 0));
         let across = Rect::new(self.caption.x, rows.y, self.caption.width, rows.height);
@@ -231,7 +240,8 @@ impl<'a> ClusterLayout<'a> {
         is_adjacent.then_some(boxes)
     }
 
-    /// Returns the box of `process`, or `None` if it is hidden, or a client on a bare line.
+    /// Returns the box of `process`, or `None` if the process is hidden or is a client that is
+    /// drawn as a single line.
     fn box_area(&self, process: ProcessId) -> Option<Rect> {
         if let Some(node) = self.box_and_lane(process) {
             return Some(node.box_area);
@@ -269,7 +279,8 @@ impl<'a> ClusterLayout<'a> {
         for band in &mut role_bands {
             band.needed = band.largest_need(&needs);
         }
-        // A top lane that no message of the page enters is only a margin, so it gives up its row.
+        // If no message of the page enters the top lane, that lane is only a margin, so use its row
+        // elsewhere.
         let top = role_bands.first_mut().filter(|top| top.needed.lane == 0);
         let freed_rows = top.map_or(0, |top| std::mem::take(&mut top.lane_rows));
         Some(lay_out(&mut role_bands, spare_rows + freed_rows))
@@ -336,7 +347,8 @@ impl<'a> ClusterLayout<'a> {
 impl RoleBand {
     fn new(picture: &ClusterPicture<'_>, role: ProcessGroup) -> Option<Self> {
         let has_role = |process| ProcessGroup::of_process(process) == Some(role);
-        // Each server has a column, which stays empty where its process is hidden.
+        // If the processes run on servers, keep an empty place for each hidden process, so that the
+        // boxes of one server stay lined up.
         let has_place = |process| picture.cluster.is_colocated || picture.node(process).is_some();
         let processes = picture
             .cluster
@@ -368,7 +380,8 @@ impl RoleBand {
         })
     }
 
-    /// Returns the largest need among this band's roles. Replicas and leaders may share a band.
+    /// Returns the most rows that any of this band's roles needs. A band has two roles if replicas
+    /// and leaders share it.
     fn largest_need(&self, needs: &BTreeMap<ProcessGroup, LaneAndTextRows>) -> LaneAndTextRows {
         let roles = self.processes.iter().filter_map(|&process| ProcessGroup::of_process(process));
         let needs = roles.filter_map(|role| needs.get(&role).copied());
@@ -397,7 +410,7 @@ fn visible_role_bands(picture: &ClusterPicture<'_>) -> Vec<RoleBand> {
     ProcessGroup::ALL.into_iter().filter_map(|role| RoleBand::new(picture, role)).collect()
 }
 
-/// Returns the bands for a short area, in which replicas sit next to the leaders.
+/// Returns bands in which the replicas are beside the leaders, for an area that has too few rows.
 fn bands_with_replicas_beside_leaders(picture: &ClusterPicture<'_>) -> Option<Vec<RoleBand>> {
     if picture.cluster.is_colocated {
         return None;
@@ -468,8 +481,8 @@ impl SpareRows {
         client_rows
     }
 
-    /// Grows each box and lane toward its `goal`, from the bottom up. `portion_of` maps the rows
-    /// that it lacks to the rows that it gets.
+    /// Grows each box and lane toward its `goal`, from the bottom up. Given the number of rows that
+    /// a box or lane lacks, `portion_of` returns how many it gets.
     fn grow(&mut self, role_bands: &mut [RoleBand], goal: HeightGoal, portion_of: fn(u16) -> u16) {
         let mut heights_and_goals = Vec::new();
         for band in role_bands.iter_mut().rev() {
@@ -523,9 +536,9 @@ fn place_partition_sides<'a>(
     Some(sides.map(|(view, area)| PartitionSide { view, area }).collect())
 }
 
-/// Returns `width` columns for a grid at one end of `band_area`, if the boxes of `processes` can
-/// spare them. The largest side of a partition is preferred, and a smaller side is used only if it
-/// has no client.
+/// Returns an area of `width` cells for a grid at one end of `band_area`, if the boxes of
+/// `processes` leave enough room. The largest side of a partition is preferred. A smaller side is
+/// used only if it has no client.
 fn place_grid(
     processes: &[ProcessId],
     sides: &[PartitionSide<'_>],
@@ -550,7 +563,7 @@ fn place_grid(
     Some(Rect { x, width, ..band_area })
 }
 
-/// Returns `band_area` without the columns of `grid`, which is at one of its ends.
+/// Returns the part of `band_area` beside `grid`, which is at its left or right end.
 fn without_grid_columns(band_area: Rect, grid: Option<Rect>) -> Rect {
     let Some(grid) = grid else {
         return band_area;
@@ -582,8 +595,8 @@ fn place_boxes(
     boxes
 }
 
-/// Returns `true` if the replicas and the leaders still fit after giving up `width` columns of
-/// `area`.
+/// Returns `true` if the replicas and the leaders fit comfortably in `area` beside a grid that is
+/// `width` cells wide.
 fn has_room_for_grids(role_bands: &[RoleBand], area: Rect, width: u16) -> bool {
     let [replicas, leaders, _] = role_bands else {
         return false;

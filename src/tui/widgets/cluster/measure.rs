@@ -1,5 +1,4 @@
-//! Measures how many rows the processes' boxes need, and how many their *lanes* need. A lane is the
-//! gap above a row of boxes, in which messages are drawn.
+//! Measures how many rows the boxes and their [lanes](super#glossary) need.
 //!
 //! Each function takes a *draft*: a layout whose widths are final, but whose heights are not.
 
@@ -12,12 +11,14 @@ use super::layout::{ClusterLayout, LaneAndTextRows};
 use crate::engine::narration::ProcessGroup;
 use crate::tui::scene::picture::ClusterPicture;
 
-/// The extra rows that a lane of an exported figure gets for wires, the lines between the boxes:
-/// two in which wires turn, and one for their arrowheads.
+/// The extra rows that a lane of an exported figure gets for wires: two for buses, and one for
+/// arrowheads.
 const WIRE_ROWS: u16 = 3;
-/// On screen, a lane asks for no more rows than this. Messages without a row are drawn as dots.
+/// The most rows that a lane needs for its labels on screen. Messages without a row are drawn as
+/// dots. Only the choices of a question or a task can exceed this limit.
 const MAX_NEEDED_LANE_ROWS: u16 = 3;
-/// On screen, a lane also asks for a row for each tree of wires, up to this many.
+/// The most rows that a lane needs for its buses on screen. Up to this limit, it needs one row for
+/// each tree.
 const MAX_BUS_ROWS: usize = 2;
 
 type NeededRowsByRole = BTreeMap<ProcessGroup, LaneAndTextRows>;
@@ -70,7 +71,7 @@ fn needed_rows_for<'a>(
                 in_lane.partition(|message| message.view().is_just_delivered());
             let choices =
                 waiting.iter().filter(|message| opens_exercise && message.view().is_deliverable());
-            // A delivered message may reach across several columns, so it needs a row of its own.
+            // The delivered label may extend across several columns, so it needs a row of its own.
             let lane =
                 tallest_stack(waiting.iter().copied()).saturating_add(delivered.len() as u16);
             let trees = waiting.iter().filter_map(|message| message.tree()).unique();

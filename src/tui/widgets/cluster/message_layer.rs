@@ -1,26 +1,18 @@
-//! Draws the messages in the *lanes*, the gaps between the rows of boxes. A message is a *label*
-//! (its text) or a *dot*, and a label may have a *wire* (a line from its sender to its receiver).
+//! Draws the messages in each [lane](super#glossary), as [labels, dots and
+//! wires](crate::tui::scene::picture).
 //!
-//! ```text
-//! ╰────────── Leader L0 ──────────╯                     the hub
-//!   ▲ A0 p1b(0.0,[])     │                              a delivered label, and a port
-//!   ╏  delivered         ╰──────┬───────────────╮       a bus
-//!   ╏                    2▾ p1a(0.0)     3▾ p1a(0.0)    labels, each on a branch
-//!   ╏                   5●      ▼               ▼       a dot, and the feet
-//! ╭─ Acceptor A0 ─╮    ╭─ Acceptor A1 ─╮╭─ Acceptor A2 ─╮
-//! ```
+//! **A message's importance decides whether it gets a label and a wire, and the positions of the
+//! boxes decide where those go.** The scene has already folded distracting messages into dots,
+//! regardless of the screen's size. The remaining work has four stages:
 //!
-//! **Importance decides what is drawn, and the boxes decide where.** The scene has already folded the
-//! messages that would distract, in the same way at every size. Each lane then takes these stages:
+//! 1. [`lane`](super::lane) gives each message a column and a hub.
+//! 2. [`claims`](super::claims) adds labels and wires one at a time, the most important first. It
+//!    runs stage 3 after each addition, and keeps the addition if everything still fits.
+//! 3. [`arrangement`](super::arrangement) finds a place for each of those labels and wires.
+//! 4. This module builds the text that fits in each spot, and draws the lane.
 //!
-//! 1. `lane` gives each message a column and a hub.
-//! 2. `claims` adds labels and wires one at a time, the most important first, and keeps those with
-//!    which the next stage succeeds.
-//! 3. `arrangement` finds a place for each of those labels and wires. It starts with the wires,
-//!    whose routes depend on the boxes that they connect (`channel`).
-//! 4. This file chooses a wording for each label and dot that fits its room, and draws the lane.
-//!
-//! `delivered` has the rules for the delivered message, and `animation` moves the labels.
+//! [`delivered`] explains how the delivered label passes through these stages, and
+//! [`animation`](super::animation) moves the labels along their wires.
 
 use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
@@ -82,11 +74,12 @@ fn draw_lane(lane: &Arrangement<'_>, buf: &mut Buffer, clicks: &mut ClickAreas) 
     }
 }
 
-/// Words the dots in `spot`. They start at its left end or, if a wall on the right holds them, end
-/// at its right end.
+/// Builds the text for the dots in `spot`, and returns it with its area. The dots are aligned left,
+/// unless they are held at a wall on the right.
 fn place_dots<'a>(spot: &DotSpot<'a>, labels: &[LabelSpot<'_>]) -> (DotRow<'a>, Rect) {
     let DotSpot { dots, area } = spot;
-    // "lost held" would read as one phrase.
+    // Leave out words such as "held" near the label of a lost message, because "lost held" would
+    // read as one phrase.
     let surroundings = area.outer(Margin::new(2, 1));
     let is_near_loss = labels
         .iter()
@@ -98,8 +91,8 @@ fn place_dots<'a>(spot: &DotSpot<'a>, labels: &[LabelSpot<'_>]) -> (DotRow<'a>, 
     (row, Rect { x, width, ..*area })
 }
 
-/// Indents `spot`, so that the `labels` of its column are centered as a block, and their digits line
-/// up. Tags don't count, or a label would shift when it becomes the next one.
+/// Indents `spot` so that the `labels` of its column are centered as a block, with their digits
+/// lined up. Tags are ignored, because a label would otherwise shift when it gets the tag "next".
 fn centered<'a>(spot: &LabelSpot<'a>, labels: &[LabelSpot<'a>]) -> LabelSpot<'a> {
     let column = spot.message.column.area;
     let centered_x = |spot: &LabelSpot<'_>| {
@@ -111,7 +104,7 @@ fn centered<'a>(spot: &LabelSpot<'a>, labels: &[LabelSpot<'a>]) -> LabelSpot<'a>
     LabelSpot { area: Rect { x, width: spot.area.right() - x, ..spot.area }, ..*spot }
 }
 
-/// Words the label in `spot`, one of the lane's `spots`.
+/// Builds the text of the waiting label in `spot`, which is one of the lane's `spots`.
 fn place_label(spot: &LabelSpot<'_>, spots: &[&LabelSpot<'_>], dots: &[Rect]) -> PlacedLabel {
     let (label, column) = (spot.message.label, spot.message.column);
     let others = spots.iter().filter(|other| other.message != spot.message);
@@ -125,8 +118,9 @@ fn place_label(spot: &LabelSpot<'_>, spots: &[&LabelSpot<'_>], dots: &[Rect]) ->
         grow_right(spot.area, column.lane, areas.map(widen))
     };
 
-    // Among other messages' wires, the position of a label doesn't show where it is going. A student
-    // has to know that, so the label may extend into the next column to name its receiver.
+    // In a task, name the receiver if this label has no wire but other waiting labels do. The
+    // label's position then doesn't show where the message is going, which the student needs to
+    // know. The label may extend into the next column to fit the name.
     let lacks_wire = spot.route.is_none()
         && others.clone().any(|other| other.route.is_some() && other.message.view().is_in_flight());
     if lacks_wire && label.picture.mode.is_task() && label.digit().is_some() {
@@ -141,8 +135,9 @@ fn place_label(spot: &LabelSpot<'_>, spots: &[&LabelSpot<'_>], dots: &[Rect]) ->
     // A tag such as "next" may extend into the next column too.
     let placed = label.place(if label.tag().is_empty() { spot.area } else { room_beyond_column() });
 
-    // On a page, a label that has a wire to itself drops what the wire shows. A user who picks
-    // messages looks for them by name, so their labels never change.
+    // On a page, omit the sender, the receiver and the arrowhead if the label is alone in its
+    // column and its wire already shows them. Don't do that in a task or in free play, where the
+    // user looks for messages by their text.
     let is_alone = !others.into_iter().any(|other| {
         other.message.column.area == column.area && !other.message.view().is_just_delivered()
     });

@@ -1,28 +1,71 @@
 //! Draws a [`ClusterPicture`]: a box for each process, and the messages in flight between them.
 //!
-//! ```text
-//! ╭ Leader L0 ─────────────╮╭ Leader L1 ─────────────╮
-//! ╰────────────────────────╯╰────────────────────────╯
-//!              ▲                                          ┐
-//!    1▲ A0→L0 p2b(0.0, 1)      5▾ L0 p2a(⟨0.0, 1, A⟩)     │ a lane
-//!              ┃              +●●                         ┘
-//! ╭ Acceptor A0 ───────────╮╭ Acceptor A1 ───────────╮
-//! ╰────────────────────────╯╰────────────────────────╯
-//! └─────── a column ───────┘
-//! ```
-//!
-//! A *lane* is the gap above a row of boxes, where the messages wait. It has one *column* per box.
-//! Each label (the text of a message) gets a *spot* in a column: the area that it may use. A *wall*
-//! is the `║` between two sides of a partition. A *dot*, `●`, stands for a message without a label,
-//! and a *wire*, `┃`, leads from a message's sender to its receiver.
-//!
 //! Drawing takes three steps:
 //!
-//! 1. `layout` places the boxes and the lanes, in such a way that no message moves a box.
-//! 2. `node` draws each box.
-//! 3. `message_layer` places and draws the messages and their wires. It explains its own stages.
+//! 1. [`layout`] places the boxes, and leaves rows between them for the messages.
+//! 2. [`node`] draws each box.
+//! 3. [`message_layer`] places and draws the messages and their wires.
 //!
-//! If the boxes don't fit, `table` draws one line per process instead.
+//! If the boxes don't fit, [`table`] draws a table for each role instead.
+//!
+//! # Glossary
+//!
+//! The [`picture`](crate::tui::scene::picture) module defines the terms for what is shown, such as
+//! *box*, *label*, *tag*, *dot* and *wire*. The terms below describe where those things go. Widths
+//! are measured in terminal cells.
+//!
+//! ```text
+//! ╭ Leader L0 ──────────────────────╮                          ║
+//! ╰─────────────────────────────────╯ ← hub of all three wires ║
+//!  ▲ A0 p1b(0.0,[])      │ ← port                              ║                   ┐
+//!  ╏  delivered          │ ← stem       ↓ bus                  ║                   │
+//!  ╏                     ╰──────┬───────────────────╮          ║                   │ lane
+//!  ╏ ← trail                    │ ← branch          │          ║                   │
+//!  ╏                     2▾ L0 p1a(0.0)      3▾ L0 p1a(0.0)    ║                   │
+//!  ╏                            ▼ ← foot    5●      ▼          ║                   ┘
+//! ╭ Acceptor A0 ─────╮╭ Acceptor A1 ─────╮╭ Acceptor A2 ─────╮ ║ ╭ Acceptor A3 ─╮
+//! ╰──────────────────╯╰──────────────────╯╰──────────────────╯ ║ ╰──────────────╯
+//! └───── column ─────┘└─── these two wires form one fan ─────┘ ↑ wall
+//! ```
+//!
+//! ## Where a message waits
+//!
+//! - A *lane* is the gap above a row of boxes, in which messages are drawn.
+//! - A *column* is the part of a lane that lines up with one box. A message normally waits in the
+//!   column of its receiver, but an acceptor's reply waits in the column of that acceptor.
+//! - A *stack* consists of the messages that wait in one column.
+//! - A *spot* is the part of a row that is reserved for one label, or for a group of dots.
+//! - A *wall* is the `║` between two sides of a partition. It divides each lane that it crosses.
+//! - The *hub* of a message is the box at its other end: the end at which it doesn't wait. That box
+//!   has to be directly across the lane. Otherwise the message has no hub, and gets no wire.
+//!
+//! For the purposes of routing, a *request* is any message that comes from its hub, such as a p1a
+//! or a proposal. A *reply* is any message that goes to its hub, such as a p1b.
+//!
+//! ## The parts of a wire
+//!
+//! The parts are listed from the hub to the other box, whichever way the message travels.
+//!
+//! - The *port* is the cell in which the wire meets its hub.
+//! - The *stem* is the vertical line from the port to the bus.
+//! - The *bus* is the horizontal line. A straight wire doesn't need one.
+//! - The *branch* is the vertical line from the bus to the foot. The label of a waiting message is
+//!   on or beside the branch.
+//! - The *foot* is the cell in which the wire meets the box of its column.
+//!
+//! ## Groups of wires
+//!
+//! - A *tree* consists of the wires that have the same hub and the same direction. Each kind of
+//!   rejection has a separate tree, and so does a delivered reply. The sketch shows two trees.
+//! - A *fan* is one or more wires of a tree that share a port, a stem and a bus. A tree is drawn as
+//!   one fan or as several.
+//!
+//! ## Other terms
+//!
+//! - The *delivered label* is the label of the message that the last step delivered, and the
+//!   *trail* is the dashed wire of that message. [`delivered`] explains how both are placed.
+//! - A *claim* is an attempt to add something to a lane, such as a label or the wires of a tree. It
+//!   is *granted* if the addition fits. [`claims`] makes the most important claims first.
 
 mod animation;
 mod arrangement;
@@ -68,8 +111,9 @@ use crate::engine::wording::truncate;
 use crate::tui::app::ClickTarget;
 use crate::tui::scene::picture::{ClientView, ClusterPicture};
 
-/// Draws the cluster, as boxes if they fit and as tables otherwise. The boxes leave `grid_width`
-/// columns for the log and vote grids if they can spare them.
+/// Draws the cluster as boxes if they fit, and as tables otherwise. If there is enough room, the
+/// boxes leave `grid_width` cells free for the grids of logs and votes. Returns the areas in which
+/// the caller can draw those grids.
 pub(super) fn draw(
     picture: &ClusterPicture<'_>,
     grid_width: Option<u16>,
@@ -108,7 +152,7 @@ fn draw_boxes(layout: &ClusterLayout<'_>, buf: &mut Buffer, clicks: &mut ClickAr
     message_layer::draw_messages(layout, buf, clicks);
 }
 
-/// Says what each role is for, in the empty lane above its boxes.
+/// Writes a sentence that explains each role in the empty lane above the role's boxes.
 fn draw_role_captions(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
     for role in ProcessGroup::ALL {
         let caption = match role {
@@ -174,8 +218,8 @@ fn draw_client(
     }
 }
 
-/// Returns the text that follows a client's command. A buyer's fate is the point of a lesson, so it
-/// stands out more than other responses.
+/// Returns the text that follows a client's command. The result of buying a ticket gets a colored
+/// background, because a lesson is about which client gets the ticket.
 fn client_status(notation: Notation, client: &ClientView<'_>) -> Span<'static> {
     if !client.is_up {
         return Span::styled("crashed", BOLD);
@@ -203,8 +247,9 @@ fn draw_partition_walls(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
     }
 }
 
-/// Draws the row above the cluster: the quorum on each side of a partition, or else the links that
-/// are cut, or else the names of the servers.
+/// Draws the row above the cluster. If the cluster is split into sides, the row says whether each
+/// side has a quorum. If links are cut in some other way, it lists them. Otherwise it names the
+/// servers, if there are any.
 fn draw_caption_row(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
     let row = layout.caption;
     let above = |Rect { x, width, .. }| Rect { x, width, ..row };

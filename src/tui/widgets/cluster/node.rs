@@ -7,8 +7,9 @@
 //! ╰──────── promises ● ○ ○ 1 to go ╯    the footer
 //! ```
 //!
-//! The *footer* holds one of three things: a leader's tally of replies; what a crashed node has on
-//! disk; or a *status line*, such as `waiting for slot 2`, for which the box has no row left.
+//! The *footer* shows a leader's tally of replies, or what a crashed node has on disk. If there is
+//! neither, it can show a *status line* that doesn't fit inside the box, such as
+//! `waiting for slot 2`.
 
 use std::time::Duration;
 
@@ -120,7 +121,7 @@ fn padding_for_width(width: u16) -> Padding {
 }
 
 impl ProcessBox {
-    /// Returns the rows that the text takes in a box of `width` columns.
+    /// Returns the number of rows that the text needs in a box that is `width` cells wide.
     pub(super) fn rows_for_all_text(&self, width: u16) -> u16 {
         let block = Block::bordered().padding(padding_for_width(width));
         let inner = block.inner(Rect::new(0, 0, width, u16::MAX));
@@ -130,7 +131,7 @@ impl ProcessBox {
         lines.len() as u16 - u16::from(is_status_in_footer)
     }
 
-    /// Lays out the text for `area`, and for `footer_width` columns of the bottom border.
+    /// Returns the lines that fit in `area`, and a footer that fits in `footer_width` cells.
     fn lines_and_footer(
         &self,
         area: Rect,
@@ -157,7 +158,7 @@ impl ProcessBox {
         }
     }
 
-    /// Returns the most explicit left and right titles that fit a top border of `width` columns.
+    /// Returns the most explicit left and right titles that fit in a top border of `width` cells.
     /// The name is never left out.
     fn border_titles(&self, width: u16) -> [Line<'static>; 2] {
         let padded_role = format!(" {} ", role_name(self.name.process));
@@ -167,7 +168,7 @@ impl ProcessBox {
         let labels = chain(long_badge.map(Some), [label]);
         let candidates = labels.cartesian_product([padded_role.as_str(), " "]);
         let mut titles = candidates.map(|(label, name_prefix)| self.titles(name_prefix, label));
-        // Both titles are padded with a blank, so they may overlap by one column.
+        // Both titles are padded with a space, so they may overlap by one cell.
         let fits =
             |[left, right]: &[Line<'_>; 2]| left.width() + right.width() <= usize::from(width) + 1;
         titles.find(fits).unwrap_or_else(|| self.titles(" ", symbol))
@@ -258,8 +259,8 @@ impl ProcessBox {
         fields
     }
 
-    /// Gives each field one line, and `spare_rows` more to the lists that need them. Later lists
-    /// get their extra rows first.
+    /// Gives each field one line, and distributes `spare_rows` among the lists that need more.
+    /// Later lists get their extra rows first.
     fn format_fields(
         &self,
         fields: &[&VisibleField],
@@ -276,7 +277,7 @@ impl ProcessBox {
     }
 }
 
-/// Says what a crashed node has on disk, if anything.
+/// Returns a line that says what a crashed node has on disk, or `None` if it has stored nothing.
 fn storage_line(
     stored: &[ProcessField],
     lost: &[ProcessField],
@@ -299,9 +300,9 @@ fn storage_line(
     Some(first_fitting_text(wordings, width).into())
 }
 
-/// Returns `promises ● ○ ○ 1 to go`, in the longest form that fits in `width` columns. Every form
-/// says what is counted (`promises`). A changed count is in reverse video, unless one of the
-/// `drawn_fields` already is.
+/// Returns a tally such as `promises ● ○ ○ 1 to go`, in the longest form that fits in `width`
+/// cells. Every form says what is counted (`promises`). A count that has just changed is in reverse
+/// video, unless one of the `drawn_fields` is already in reverse video.
 pub(super) fn tally_line(
     node: &ProcessBox,
     tally: &Tally,

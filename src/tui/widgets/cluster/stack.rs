@@ -1,5 +1,5 @@
-//! Gives rows to a *stack*: the messages that wait next to one process's box, in one column of a
-//! lane (the gap between two rows of boxes). The wires are already there.
+//! Places the labels and dots of one [stack](super#glossary) in the rows of its column. The wires
+//! and the delivered label have already been placed.
 //!
 //! ```text
 //!              ╭────────────
@@ -8,8 +8,8 @@
 //! ╭ Acceptor A0 ───────────╮
 //! ```
 //!
-//! The run assigns some messages a row, so that their labels stay put from step to step. A label
-//! takes that row if it is free, and otherwise the first free one.
+//! The run assigns a row to some messages, so that their labels stay in place from step to step. A
+//! label gets its assigned row if that row is free, and otherwise the first free row.
 
 use itertools::{Itertools, chain};
 use ratatui::layout::Constraint::Fill;
@@ -20,18 +20,18 @@ use super::dots::{DotFormat, Dots};
 use super::labels::Direction;
 use super::lane::LaneMessage;
 
-/// The cells that wires at both edges of a column take from its labels.
+/// The width that a column's labels lose if there are wires at both edges of the column.
 const WIDTH_OF_EDGE_WIRES: u16 = 5;
-/// Fits dots that are reduced to a count, such as `▿+9`.
+/// The width of dots that are reduced to a count, such as `▿+9`.
 const MIN_DOTS_WIDTH: u16 = 3;
-/// The blank cells between a label and the dots in its row.
+/// The number of empty cells between a label and the dots in its row.
 const DOT_GAP: u16 = 1;
 
-/// A message that wants a label.
+/// A message that is a candidate for a label.
 #[derive(Clone, Copy)]
 pub(super) struct WantedLabel<'a> {
     pub(super) message: LaneMessage<'a>,
-    /// The width that wires have to leave it.
+    /// The minimum width that the wires have to leave for the label.
     min_width: u16,
 }
 
@@ -39,20 +39,20 @@ pub(super) struct WantedLabel<'a> {
 #[derive(Clone, Copy)]
 pub(super) struct LabelSpot<'a> {
     pub(super) message: LaneMessage<'a>,
-    /// The part of a row that is set aside for it.
+    /// The part of a row that is reserved for the label.
     pub(super) area: Rect,
-    /// `None` if it has no wire.
+    /// The route of the message's wire, or `None` if it has no wire.
     pub(super) route: Option<Route>,
 }
 
 /// Dots that have a place.
 pub(super) struct DotSpot<'a> {
     pub(super) dots: Dots<'a>,
-    /// The part of a row that is set aside for them.
+    /// The part of a row that is reserved for the dots.
     pub(super) area: Rect,
 }
 
-/// What has its place in a lane before the stacks get theirs.
+/// The parts of a lane that are placed before the stacks, and that the stacks have to avoid.
 pub(super) struct Obstacles<'r> {
     pub(super) routes: &'r [Route],
     /// The label of the delivered message.
@@ -69,11 +69,12 @@ impl<'a> WantedLabel<'a> {
     pub(super) fn new(message: LaneMessage<'a>) -> Self {
         let (label, column_width) = (message.label, message.column.label_area().width);
         let complete_width = label.min_complete_width();
-        // A lesson's text may be about the pvalues in a p1b.
+        // Outside free play, require room for the complete contents if the column is wide enough,
+        // because a lesson's text may refer to the pvalues in a p1b.
         let min_width = if complete_width <= column_width && !label.picture.mode.is_free_play() {
             complete_width
         } else {
-            // The blank after the arrowhead can go too.
+            // The space after the arrowhead can be left out too.
             let essential_width = label.essential_width().min(column_width).saturating_sub(1);
             complete_width
                 .min(column_width.saturating_sub(WIDTH_OF_EDGE_WIRES))
@@ -84,8 +85,8 @@ impl<'a> WantedLabel<'a> {
 }
 
 impl<'a> Stack<'a> {
-    /// Places the `labels`, each on its route, and a dot for the rest of the column's `messages`.
-    /// Returns `None` if they don't all fit.
+    /// Places each of the `labels` on its route, and turns the rest of the column's `messages` into
+    /// dots. Returns `None` if they don't all fit.
     pub(super) fn new(
         messages: &[LaneMessage<'a>],
         labels: &[(WantedLabel<'a>, Option<Route>)],
@@ -112,7 +113,11 @@ impl<'a> Stack<'a> {
         Some(Self { labels: spots, dots: vec![DotSpot { dots, area }] })
     }
 
-    /// Puts `dots` at the end of the label that can best spare the room.
+    /// Puts `dots` at the end of a label's row. The shortest label is chosen, but a label that is
+    /// highlighted or next is avoided.
+    ///
+    /// Returns `None` if there isn't room for both. However, a column's only label may be cut off
+    /// if the lane has no wires.
     fn with_dots_beside_label(
         mut labels: Vec<LabelSpot<'a>>,
         dots: Dots<'a>,
@@ -127,7 +132,8 @@ impl<'a> Stack<'a> {
         let spare_width = row.width.saturating_sub(label.compact_width() + DOT_GAP);
         let spare_width = spare_width.min(host.width_past_wire() - DOT_GAP);
         let width = dots.format_to_fit(DotFormat::WithWords, spare_width).width().min(row.width);
-        // A blank keeps the dots from seeming to belong to the next column's label.
+        // Leave a space after the dots if possible, so that they don't seem to belong to the next
+        // column's label.
         let has_margin = width < spare_width && !dots.is_any_held_at_wall(Direction::Right);
         let area = Rect { x: row.right() - width - u16::from(has_margin), width, ..row };
         host.area.width = (area.x - row.x).saturating_sub(DOT_GAP);
@@ -146,14 +152,16 @@ impl LabelSpot<'_> {
     }
 }
 
-/// Gives each label a row: first those whose assigned row is free, and then the others by age.
+/// Gives each label a row, or returns `None` if a label has no room. Labels that fit in their
+/// assigned row are placed first, and then the others. Within each group, older messages go first.
 fn one_per_row<'a>(
     labels: &[(WantedLabel<'a>, Option<Route>)],
     obstacles: &Obstacles<'_>,
 ) -> Option<Vec<LabelSpot<'a>>> {
     let choices = labels.iter().map(|&(label, route)| {
         let rows = label.message.column.rows_in_filling_order();
-        // On a bus that other labels share, a label would seem to be the source of their messages.
+        // Keep the label out of the row of its bus if other messages share that bus. There, the
+        // label would look like the source of those messages.
         let shared_bus = route.filter(|route| {
             let branches = obstacles.routes.iter().filter(|other| other.port == route.port);
             let labels_on_branch = labels.iter().filter(|(_, other)| *other == Some(*route));
@@ -199,8 +207,11 @@ fn side_by_side<'a>(
     Some(vec![spot(0)?, spot(1)?])
 }
 
-/// Returns the room for `dots` in the free row nearest the box: on the left or, if a wall on the
-/// right holds them, next to that. Beyond a bus, they would seem to wait at the hub.
+/// Returns an area for `dots` in a row that has no label, as near the box as possible. The leftmost
+/// area is preferred, unless a message is held at a wall on the right.
+///
+/// The search stops at the first row with a bus, because dots beyond a bus would seem to wait at
+/// the hub.
 fn room_in_own_row(
     messages: &[LaneMessage<'_>],
     dots: &Dots<'_>,
@@ -225,8 +236,8 @@ fn room_in_own_row(
     Some(first_with(dots.width_without_words()).unwrap_or(room_for_count))
 }
 
-/// If there are two `dots`, gives each a half of the `column` in the row of `room`, so that both can
-/// say what they are.
+/// If `dots` stands for exactly two labels, gives each one half of the `column`, in the row of
+/// `room`. Returns `None` unless both then have room for a description, such as `L0 p1a`.
 fn one_dot_per_half<'a>(
     dots: &Dots<'a>,
     room: Rect,
@@ -242,12 +253,13 @@ fn one_dot_per_half<'a>(
 }
 
 impl Obstacles<'_> {
-    /// Returns the part of `row` in which `label` covers no other wire, and can touch its own
-    /// `route`.
+    /// Returns a part of `row` that is wide enough for `label`, is clear of other wires, and
+    /// touches the label's own `route` if it has one.
     fn room_for(&self, label: WantedLabel<'_>, route: Option<Route>, row: Rect) -> Option<Rect> {
-        // Right beside a label, another message's wire would seem to be that label's. Only the
-        // dashed branch of a delivered reply can't be mistaken, unless the label's own bus has to
-        // cross it.
+        // Keep one cell between the label and other wires, because an adjacent wire would seem to
+        // belong to the label. The branch of a delivered reply may be adjacent, since it is dashed.
+        // That exception doesn't apply in the row of the label's own bus, which may cross the
+        // branch.
         let is_on_own_bus = route.is_some_and(|route| route.bus_y == row.y);
         let mut obstacles = Vec::from_iter(self.delivered.map(widen));
         for other in self.routes.iter().filter(|other| Some(**other) != route) {
@@ -277,8 +289,8 @@ impl Obstacles<'_> {
         parts.find(|part| widen(*part).contains(junction))
     }
 
-    /// Returns the parts of `row` that keep a blank from whatever else is in it. A wire at the
-    /// column's left edge is outside the row, and so doesn't shift the dots.
+    /// Returns the parts of `row` that are at least one cell away from the wires and the delivered
+    /// label. A wire at the column's left edge is outside `row`, so it doesn't shift the dots.
     fn parts_for_dots(&self, row: Rect) -> Vec<Rect> {
         let areas = chain(self.routes.iter().flat_map(Route::segments), self.delivered);
         free_parts(row, areas.filter(|area| area.intersects(row)).map(widen))

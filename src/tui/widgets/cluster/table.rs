@@ -1,4 +1,4 @@
-//! The cluster as one table per role, for when its boxes don't fit.
+//! Draws the cluster as one table per role, which is the fallback if its boxes don't fit.
 //!
 //! ```text
 //! ╭ Acceptors ─── ballot_num  accepted ───────── in flight ────────────╮
@@ -7,9 +7,12 @@
 //! ╰────────────────────────────────────────────────────────────────────╯
 //! ```
 //!
-//! Each process has one *cell*: its name, two of its fields, and its messages. If that takes too
-//! many rows, the tables first lose their borders, and then put several cells on each line. A cell
-//! has room for the label (the text) of one message. Further messages are dots: `●`.
+//! In this file, *cell* and *column* refer to the parts of a table. Each process has one cell, with
+//! its name, two of its fields, and its messages. One message can have a
+//! [label](crate::tui::scene::picture), and the others are dots.
+//!
+//! If the tables need too many rows, their borders are removed. If that isn't enough, several cells
+//! are put on each line.
 
 use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
@@ -38,9 +41,9 @@ use crate::tui::widgets::theme::{BOLD, FAULT, leader_fill, rounded_block};
 const MIN_CELL_WIDTH: u16 = 26;
 /// Minimum cell width for badges in words, such as `ACTIVE`, and for column titles.
 const MIN_WIDTH_FOR_WIDE_FORMAT: u16 = 70;
-/// Fits a message with its ballot, slot and command, and a few dots.
+/// The width of a message with its ballot, slot and command, and a few dots.
 const MESSAGE_WIDTH: u16 = 18;
-/// Fits the last pvalue of a list: `[⟨0.0,1,A⟩]`, or `+1⟨0.0,2,B⟩` if there are more.
+/// The width of the last pvalue of a list: `[⟨0.0,1,A⟩]`, or `+1⟨0.0,2,B⟩` if there are more.
 const MIN_LIST_WIDTH: u16 = 12;
 /// In a narrow cell, the messages leave this much room for the name and the ballot.
 const NAME_AND_BALLOT_WIDTH: u16 = 13;
@@ -85,8 +88,8 @@ impl TableBorder {
 enum CellFormat {
     /// Column titles, and badges in words.
     Wide,
-    /// A single heading, and badges as symbols. A node without messages gives their room to its
-    /// second field.
+    /// A single heading, and badges as symbols. If a node has no messages, its second field uses
+    /// their room.
     Narrow,
 }
 
@@ -379,8 +382,8 @@ struct CellMessages<'a> {
 }
 
 impl<'a> CellMessages<'a> {
-    /// Gives the label to the most important message of `process`. Returns `None` if `process` has
-    /// no message to list.
+    /// Collects the messages of `process`. The most important message gets the label, unless it is
+    /// folded. Returns `None` if `process` has no message to list.
     fn new(picture: &'a ClusterPicture<'a>, process: ProcessId, spare_width: u16) -> Option<Self> {
         let label_of = |message: &'a MessageView<'a>| MessageLabel {
             message,
@@ -448,14 +451,17 @@ impl<'a> CellMessages<'a> {
     }
 }
 
-/// Returns the process in whose cell `message` is listed: the sender or the receiver, whichever it
-/// waits at. If that process is hidden, returns the other.
+/// Returns the process in whose cell `message` is listed. That is the message's
+/// [anchor](crate::engine::timeline::anchor_in_flight) in most cases, but its sender if its link is
+/// cut, and its receiver once it is delivered. If that process is hidden, returns the process at
+/// the other end.
 fn process_listing_message(picture: &ClusterPicture<'_>, message: &MessageView<'_>) -> ProcessId {
     let [anchor, other_end] = message.state.anchor_and_other_end(message.envelope);
     if picture.node(anchor).is_some() { anchor } else { other_end }
 }
 
-/// Splits `width` columns off the right of `area`. If `width > 0`, a blank separates the parts.
+/// Splits `area` into two parts, of which the right one has this `width`. If `width > 0`, a space
+/// separates the parts.
 fn split_off_right(area: Rect, width: u16) -> [Rect; 2] {
     Layout::horizontal([Constraint::Fill(1), Constraint::Length(width)])
         .spacing(u16::from(width > 0))

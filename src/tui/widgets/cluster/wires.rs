@@ -1,11 +1,14 @@
-//! Draws *wires*: the lines that lead from the sender of a message, through its label, to an
-//! arrowhead at its receiver. A wire that runs beside its label has a *tick* to it.
+//! Draws the [wires](crate::tui::scene::picture) of a [lane](super#glossary) along the routes that
+//! have been found for them.
+//!
+//! A wire normally runs through its label, and ends in an arrowhead at the receiver. If it runs
+//! beside its label instead, a short horizontal line, the *tick*, connects the two.
 //!
 //! ```text
 //!              ╰───────── Leader L0 ─────────╯
 //!                ▲                 │
 //!        ┏━━━━━━━┛        ╭────────┴╮
-//!   p1b(0.0, [])       p1a(0.0)     ├──p1a(0.0)
+//!   p1b(0.0, [])       p1a(0.0)     ├──p1a(0.0)    a label with a tick
 //!        ┃                ▼         ▼
 //! ╭ Acceptor A0 ─╮ ╭ Acceptor A1 ─╮╭ Acceptor A2 ─╮
 //! ```
@@ -31,13 +34,15 @@ use crate::tui::widgets::theme::{DIM, command_colors};
 pub(super) struct Wire<'a> {
     label: MessageLabel<'a>,
     route: Route,
-    /// A cell of the route, and the nearest cell of the label.
+    /// The two ends of the tick, if there is one: a cell of the route, and the nearest cell of the
+    /// label.
     tick: Option<(Position, Position)>,
     stroke: Stroke,
 }
 
 impl<'a> Wire<'a> {
-    /// Returns the wire of the label in `spot`, whose text covers `text`, or `None` if it has none.
+    /// Returns the wire of the label in `spot`, or `None` if the label has no wire. `text` is the
+    /// area that the label's text covers.
     pub(super) fn new(spot: &LabelSpot<'a>, text: Rect) -> Option<Self> {
         let (label, route) = (spot.message.label, spot.route?);
         let runs_under_text = route.segments().iter().any(|segment| segment.intersects(text));
@@ -51,7 +56,7 @@ impl<'a> Wire<'a> {
         chain(self.route.segments(), self.tick.map(|(from, to)| area_between(from, to)))
     }
 
-    /// Returns `true` if the branch runs under `text`, and leads on to an arrowhead of its own.
+    /// Returns `true` if the branch runs through `text`, and `text` doesn't hide the arrowhead.
     pub(super) fn passes_through(self, text: Rect) -> bool {
         text.contains(Position::new(self.route.foot.x, text.y)) && !text.contains(self.arrowhead())
     }
@@ -61,7 +66,8 @@ impl<'a> Wire<'a> {
         if self.label.is_at_sender() { self.route.port } else { self.route.foot }
     }
 
-    /// Returns each cell of the wire with a side through which the line leaves it.
+    /// Returns the cells of the wire. A cell is listed once for each side through which the line
+    /// leaves it.
     fn cells_and_sides(self) -> Vec<(Position, Borders)> {
         let start = if self.label.is_at_sender() { self.route.foot } else { self.route.port };
         let goes_down = self.label.direction == Direction::Down;
@@ -96,7 +102,8 @@ pub(super) fn draw_wires(mut wires: Vec<Wire<'_>>, buf: &mut Buffer) {
     });
     let mut cells = Vec::new();
     for fan in wires.chunk_by(|first, second| first.route.port == second.route.port) {
-        // The wires of a fan join. Where they overlap, the most important one is drawn.
+        // Merge the wires of a fan. A cell that several wires share gets the style of the most
+        // important one.
         let mut joined: BTreeMap<Position, (Borders, &Wire<'_>)> = BTreeMap::new();
         for wire in fan {
             for (cell, side) in wire.cells_and_sides() {
@@ -105,7 +112,8 @@ pub(super) fn draw_wires(mut wires: Vec<Wire<'_>>, buf: &mut Buffer) {
         }
         cells.extend(joined);
     }
-    // Where two fans cross, the vertical line is on top, because it leaves the smaller gap.
+    // Where two fans cross, draw the vertical line on top. A cell is taller than it is wide, so a
+    // gap in the horizontal line is smaller.
     cells.sort_by_key(|(_, (sides, _))| sides.contains(Borders::TOP));
     for (cell, (sides, wire)) in cells {
         buf[cell].reset();
