@@ -28,7 +28,8 @@ pub enum Event {
     TextFieldChanged(String),
     /// The user pasted this text outside the text field.
     Paste(String),
-    /// The user reached this history entry by a link within the page, or by Back or Forward.
+    /// The user reached this history entry by following a link within the web page, or by pressing
+    /// Back or Forward.
     Navigate(HistoryEntry),
     /// The user picked a lesson or scenario file, or dropped one on the page.
     OpenFile {
@@ -52,7 +53,7 @@ pub enum Event {
         /// Its new contents, or an empty string if it was removed.
         text: String,
     },
-    /// Why writing to local storage has failed, or `None` if it works again.
+    /// Writing to local storage has failed for the given reason. `None` means that it works again.
     SaveError(Option<String>),
     /// The script wants to tell the user something, such as "Copied a link to this step."
     Notice(String),
@@ -62,7 +63,7 @@ pub enum Event {
 #[derive(Deserialize, Debug)]
 #[serde(rename_all = "camelCase")]
 pub struct Startup {
-    /// An id that no other tab has. Later tabs have ids that sort later.
+    /// An id that no other tab has. The id of a tab that was opened later sorts later.
     pub tab_id: String,
     /// Whether the user has asked the browser to avoid animations.
     pub prefers_reduced_motion: bool,
@@ -72,11 +73,11 @@ pub struct Startup {
     pub entry: HistoryEntry,
 }
 
-/// The arrangement of the page and its size in character cells.
+/// The layout of the web page, and its size in character cells.
 #[derive(Deserialize, Clone, Copy, Debug)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Layout {
-    /// The whole screen, as in a terminal.
+    /// The whole screen is drawn in cells, as in a terminal.
     Full {
         /// The columns and rows for the sandbox, where smaller text leaves room for side panels.
         sandbox_size: (u16, u16),

@@ -1,7 +1,7 @@
 //! The three functions that the WebAssembly module exports.
 //!
-//! They only pass JSON in and out. `wasm-bindgen` could generate them, but then the build would
-//! need its command-line tool in exactly the version of the crate.
+//! The functions only pass JSON in and out. `wasm-bindgen` could generate them, but then the build
+//! would need the `wasm-bindgen` command-line tool, in exactly the same version as the library.
 
 #![allow(unsafe_code, reason = "exporting a function takes `no_mangle`")]
 
@@ -17,13 +17,14 @@ struct Channel {
     buffer: Vec<u8>,
 }
 
-/// Creates the channel that the page passes to the other two functions.
+/// Creates the channel that `page.js` passes to the other two functions.
 #[unsafe(no_mangle)]
 extern "C" fn open_channel() -> Box<Channel> {
     Box::default()
 }
 
-/// Returns the address at which the page is to write an event of `length` bytes.
+/// Resizes the buffer for an event of `length` bytes, and returns the address at which `page.js`
+/// must write the event.
 #[unsafe(no_mangle)]
 extern "C" fn event_buffer(channel: &mut Channel, length: usize) -> *mut u8 {
     channel.buffer.resize(length, 0);

@@ -10,8 +10,9 @@ use serde::{Deserialize, Serialize};
 pub struct HistoryEntry {
     /// The URL's fragment including the `#`, or an empty string. A bookmark keeps only this.
     pub fragment: String,
-    /// The local storage key of the open run or lesson progress. Returning to this entry, or
-    /// reloading it, opens what is stored there. If nothing is, `fragment` decides what opens.
+    /// The local storage key of the open run, or of the progress in the open lesson. When the user
+    /// returns to this entry or reloads it, that run or lesson opens again. If there is no key, or
+    /// the run or lesson can't be found, `fragment` decides what opens.
     pub open_work: Option<String>,
 }
 

@@ -1,7 +1,7 @@
 //! Converts ratatui buffers to HTML.
 //!
-//! Fonts differ in width and leave gaps between box-drawing characters. So each span states its
-//! width in cells, and the style sheet paints the lines of boxes itself.
+//! Fonts differ in the width of their characters, so each span states its width in cells. Fonts
+//! also leave gaps between box-drawing characters, so `page.css` paints those lines itself.
 
 use paxoscope::tui::app::ClickTarget;
 use paxoscope::tui::widgets::screens::phone::PhoneSection;
@@ -30,7 +30,7 @@ const SIDE_CLASSES: [(Borders, &str); 4] = [
 const HORIZONTAL_RULE: &str = "─";
 const EM_SPACE: char = '\u{2003}';
 
-/// Adds `target` to `targets`, and returns the number by which the page refers to it.
+/// Appends `target` to `targets` and returns its index, which `page.js` sends back on a click.
 pub(crate) fn register_click_target(target: ClickTarget, targets: &mut Vec<ClickTarget>) -> usize {
     targets.push(target);
     targets.len() - 1
@@ -45,8 +45,8 @@ fn cells_to_spans(cells: &[Cell]) -> String {
     chunk_cells_by_style(cells).map(span).collect()
 }
 
-/// Like [`cells_to_spans`], but makes a link of each of the addresses in `links` that `cells` show
-/// in full. An address that is broken across rows stays plain text.
+/// Like [`cells_to_spans`], but turns each address from `links` that appears in `cells` into a
+/// link. An address that is broken across rows stays plain text.
 pub(crate) fn cells_to_spans_with_links(cells: &[Cell], links: &[String]) -> String {
     let mut html = String::new();
     let mut rest = cells;
@@ -55,7 +55,7 @@ pub(crate) fn cells_to_spans_with_links(cells: &[Cell], links: &[String]) -> Str
         let (link, after) = from_link.split_at(address.chars().count());
         let href = html_escape::encode_double_quoted_attribute(address);
         html += &cells_to_spans(before);
-        // The app takes the Tab key for itself, so a link is not a tab stop.
+        // The app handles the Tab key itself, so leave the link out of the tab order.
         html += &format!(
             r#"<a href="{href}" target="_blank" rel="noreferrer" tabindex="-1">{}</a>"#,
             cells_to_spans(link)
@@ -65,8 +65,8 @@ pub(crate) fn cells_to_spans_with_links(cells: &[Cell], links: &[String]) -> Str
     html + &cells_to_spans(rest)
 }
 
-/// Returns the first of the addresses in `links` that `cells` show, and the index of its first
-/// cell. If one address is a prefix of another, the longer one is returned.
+/// Finds the leftmost place in `cells` that shows an address from `links`. Returns the index of
+/// that cell, and the address. If several addresses start there, returns the longest.
 fn first_link<'a>(cells: &[Cell], links: &'a [String]) -> Option<(usize, &'a String)> {
     (0..cells.len()).find_map(|start| {
         let is_shown = |address: &&String| {
@@ -85,7 +85,8 @@ fn span(chunk: &[Cell]) -> String {
         style += &format!(";--bg:{background}");
     }
     match (css_color(cell.fg), cell.fg, cell.bg) {
-        // On the page's own background, `page.css` may have a variant with more contrast.
+        // For text on the default background, prefer the variant of this color that `page.css` may
+        // define, because it has more contrast.
         (Some(color), Color::Indexed(index), Color::Reset) => {
             style += &format!(";--fg:var(--color-{index},{color})");
         }
@@ -196,16 +197,17 @@ fn row_to_block(row: &[Cell], has_aligned_columns: bool, links: &[String]) -> St
     format!(r#"<{tag} style="--indent:{indent}">{text}</{tag}>"#)
 }
 
-/// Returns `row` of a block of code in the monospaced font. Its trailing spaces are dropped, because
-/// they would make the text scroll sideways.
+/// Returns `row`, which is a line of a code block, in the monospaced font. Trailing spaces are
+/// dropped, because they would make the text scroll sideways.
 fn code_row(row: &[Cell]) -> String {
     let last = row.iter().rposition(|cell| !is_blank(cell)).unwrap_or(0);
-    // A wide character also covers the cell after it.
+    // Keep one cell after the last character, because a wide character covers two cells.
     row_to_block(&row[..row.len().min(last + 2)], true, &[])
 }
 
-/// Adapts spaces to how a browser wraps text. Spaces in a pvalue such as `⟨0.1, 1, A⟩` become
-/// no-break spaces. A gap of several spaces gets an em space, so that it isn't collapsed into one.
+/// Returns `cells` with the spaces adjusted for a browser's text layout. Spaces in a pvalue such as
+/// `⟨0.1, 1, A⟩` become no-break spaces. In a gap of several spaces, the first becomes an em space,
+/// because the browser would otherwise collapse the gap into a single space.
 fn with_browser_spaces(cells: &[Cell]) -> Vec<Cell> {
     let mut cells = cells.to_vec();
     let mut is_in_pvalue = false;

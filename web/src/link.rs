@@ -11,12 +11,14 @@ use paxoscope::lesson::split_page_suffix;
 
 /// The longest link that embeds a run. Email and chat programs tend to cut off longer links.
 pub(crate) const MAX_RUN_LINK_BYTES: usize = 2_000;
-/// The longest link that embeds a lesson. Such links are posted on a course's site, and web
-/// software is expected to handle this length (RFC 9110, section 4.1).
+/// The longest link that embeds a lesson. Such links are posted on a course's website, and web
+/// software is expected to handle a URL of this length (RFC 9110, section 4.1).
 pub(crate) const MAX_LESSON_LINK_BYTES: usize = 8_000;
-/// What may stick to the end of a link that is copied from a sentence.
+/// Characters that are ignored at the end of a link, because someone who copies a link out of a
+/// sentence may include them by accident.
 const TRAILING_PUNCTUATION: [char; 8] = ['.', ',', ';', ':', '!', '?', ')', '/'];
-/// Bounds the memory that a malicious link can take up.
+/// The maximum size of an embedded file after decompression. It limits the memory that a malicious
+/// link can use.
 const MAX_FILE_BYTES: usize = 1 << 20;
 /// The version of the format in which a link embeds a file.
 const FORMAT_VERSION: &str = "1";
@@ -41,7 +43,8 @@ pub(crate) enum Link {
 pub(crate) struct DamagedLink;
 
 impl Link {
-    /// Returns the link's fragment, unless that would be longer than `max_bytes`.
+    /// Returns the link's fragment. Returns `None` if the fragment would be longer than
+    /// `max_bytes`, or if the embedded file exceeds [`MAX_FILE_BYTES`].
     pub(crate) fn to_fragment_if_fits(&self, max_bytes: usize) -> Option<String> {
         if matches!(self, Self::File(text) if text.len() > MAX_FILE_BYTES) {
             return None;

@@ -1,8 +1,8 @@
 //! Keeps the user's *work*, which is their runs and their progress in lessons, in the browser's
 //! local storage. All tabs share that storage.
 //!
-//! Only `page.js` can change the storage, so the methods here return *writes*: entries for the
-//! script to store. A write with an empty text removes its entry.
+//! Only `page.js` can change the storage, so the methods here return *writes*, which are entries
+//! for the script to store. A write whose text is empty removes the entry.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +13,8 @@ use paxoscope::tui::app::{ContentLibrary, SaveData, SaveFileKey};
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";
 const LESSON_PREFIX: &str = "lesson/";
-/// Holds the key of the progress that was saved last, because entries have no modification time.
+/// The key of the entry that records which lesson's progress was saved last. Its value is the key
+/// of that progress. It is needed because entries have no modification time.
 const LATEST_PROGRESS_KEY: &str = "latest-progress";
 
 /// Entries of local storage, by key.
@@ -26,7 +27,8 @@ pub(crate) fn storage_key(work: &SaveFileKey) -> String {
     }
 }
 
-/// Returns the work that the entry `key` holds. This is the inverse of [`storage_key`].
+/// Returns the run or lesson progress that `key` names, or `None` for any other key. This is the
+/// inverse of [`storage_key`].
 pub(crate) fn parse_storage_key(key: &str) -> Option<SaveFileKey> {
     if let Some(name) = key.strip_prefix(RUN_PREFIX) {
         return Some(SaveFileKey::Run(name.to_owned()));
@@ -35,20 +37,21 @@ pub(crate) fn parse_storage_key(key: &str) -> Option<SaveFileKey> {
     Some(SaveFileKey::LessonProgress(id.to_owned()))
 }
 
-/// Returns the work in an entry, or `None` if it holds something else or doesn't parse.
+/// Parses the work in an entry. Returns `None` if the entry holds something else or doesn't parse.
 fn parse_entry(key: &str, text: &str) -> Option<SaveData> {
     parse_storage_key(key)?.parse(text).ok()
 }
 
-/// Like [`parse_entry`], but may skip a run's steps, which a list of runs doesn't need. An
-/// unreadable run is listed too, so that opening it can show the error.
+/// Like [`parse_entry`], but may skip a run's steps, because the list of saved runs doesn't need
+/// them. For a run that doesn't parse, returns a placeholder, so that the user can still open the
+/// run and see the error.
 fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
     let SaveFileKey::Run(name) = parse_storage_key(key)? else {
         return parse_entry(key, text);
     };
     match Scenario::parse_summary_fields(&name, text) {
         Ok(head) => Some(SaveData::Run(name, head)),
-        // An empty text stands for a run that was deleted.
+        // An empty text means that the run was deleted.
         Err(_) if text.is_empty() => None,
         Err(_) => Some(SaveData::unreadable_run(&name)),
     }
@@ -64,7 +67,8 @@ pub(crate) fn lesson_source_key(lesson: &Lesson) -> String {
 pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     let mut library = ContentLibrary::default();
     let latest = stored.get(LATEST_PROGRESS_KEY).and_then(|key| stored.get_key_value(key));
-    // The library treats the progress that it gets last as the newest, so `latest` is repeated.
+    // Load `latest` a second time at the end, because the library treats the last progress that it
+    // receives as the newest.
     for (key, text) in stored.iter().chain(latest) {
         if let Some(data) = parse_for_listing(key, text) {
             library.update_from_saved_data(&data);
@@ -80,10 +84,11 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     library
 }
 
-/// What this tab knows of the runs and the progress in local storage.
+/// This tab's copy of the runs and the lesson progress in local storage.
 ///
-/// Tabs never merge their work. If another tab writes a run that is open here, this tab goes on
-/// under a new name. Lesson progress that another tab saves replaces this tab's progress.
+/// Tabs never merge their work. If another tab writes a run that is open in this tab, this tab
+/// saves its further changes under a new name. If another tab saves progress in a lesson, that
+/// progress replaces this tab's.
 #[derive(Default)]
 pub(crate) struct LocalStorage {
     entries: Entries,
@@ -102,7 +107,7 @@ impl LocalStorage {
         self.entries.get(&key).map(String::as_str)
     }
 
-    /// Takes note of an entry that another tab has written, and returns the work in it.
+    /// Records an entry that another tab has written, and returns the work that the entry holds.
     pub(crate) fn record_external_write(&mut self, key: String, text: String) -> Option<SaveData> {
         let data = parse_entry(&key, &text);
         self.keys_written_here.remove(&key);
@@ -117,8 +122,8 @@ impl LocalStorage {
         Entries::from([(key, String::new())])
     }
 
-    /// Returns a write that backs up the entry of `work` if it doesn't parse, as when a newer
-    /// version of Paxoscope wrote it.
+    /// If the stored entry for `work` doesn't parse, returns a write that copies the entry to a
+    /// backup key. That can happen if a newer version of Paxoscope wrote the entry.
     pub(crate) fn backup_entry_if_unreadable(
         &self,
         work: &SaveFileKey,

@@ -1,7 +1,8 @@
 //! Draws the app as pieces of HTML, which `page.js` puts into the web page.
 //!
-//! The *grid* is a rectangle of character cells. In the full layout, it is the whole screen of the
-//! terminal program. The compact layout, for phones, stacks these fields of [`Screen`]:
+//! The *grid* is a rectangle of character cells. In the full [`Layout`], the grid is the whole
+//! screen of the terminal program. In the compact layout, which is for phones, it holds only the
+//! cluster. That layout stacks these fields of [`Screen`] from top to bottom:
 //!
 //! ```text
 //! grid       the cluster
@@ -22,8 +23,8 @@ use crate::event::Layout;
 use crate::html;
 use crate::toolbar;
 
-/// The contents of the web page. The HTML is in lists, so that `page.js` can replace only the items
-/// that changed.
+/// The contents of the web page. The HTML is split into lists of items, so that `page.js` can
+/// replace only the items that have changed.
 #[derive(Serialize, Default, Debug)]
 #[serde(rename_all = "camelCase")]
 pub struct Screen {
@@ -33,22 +34,24 @@ pub struct Screen {
     pub size: (u16, u16),
     /// The rows of the grid: the whole screen, or in the compact layout only the cluster.
     pub grid: Vec<String>,
-    /// The clickable areas of the grid. Where they overlap, the first one counts.
+    /// The clickable areas of the grid. Where areas overlap, the first one receives the click.
     pub areas: Vec<ClickArea>,
-    /// The paragraphs, table rows and buttons. In the full layout, they serve only a tablet's
-    /// screen reader, which has no keys to pick a choice with.
+    /// The paragraphs, table rows and buttons that the compact layout shows as ordinary HTML. In
+    /// the full layout, they are invisible. They are still needed there for a screen reader on a
+    /// tablet, whose user has no keyboard to pick a choice with.
     pub text: Vec<String>,
-    /// The index of the item of `text` to scroll to, or `None` to start at the top.
+    /// The index of the item of `text` to scroll to. If it is `None`, `page.js` chooses the scroll
+    /// position.
     pub scroll_target: Option<usize>,
     /// A button for each message that the user can pick, or each node that a prompt offers.
     pub messages: Vec<String>,
-    /// The buttons that are always in sight.
+    /// The buttons that are always visible.
     pub toolbar: Vec<String>,
     /// The other buttons, which "•••" reveals.
     pub menu: Vec<String>,
     /// The line that is being typed, if there is one.
     pub input: Option<String>,
-    /// The suggestion that an empty line stands for, if there is one.
+    /// The suggested text that is submitted if the user leaves the line empty, if there is any.
     pub default_input: Option<String>,
     /// The text that "Copy result" copies, if a lesson's result is on screen.
     pub result: Option<String>,
@@ -68,13 +71,16 @@ pub struct ClickArea {
     pub height: u16,
     /// The number to report in [`Event::Click`](crate::Event::Click).
     pub target: usize,
-    /// Whether it is outlined under the pointer. The backdrop of a popup is not, nor is a box that
-    /// ignores clicks.
+    /// Whether the area is outlined while the mouse pointer is over it. This is `false` for the
+    /// backdrop of a popup, and for a node's box that ignores clicks.
     pub has_outline: bool,
 }
 
-/// Returns the screen, and the meaning of each click, indexed by [`ClickArea::target`]. If the user
-/// `has_just_stepped` in a lesson's task, the text scrolls to the narration of that step.
+/// Returns the screen, and a list of what each clickable area or button does. [`ClickArea::target`]
+/// is an index into that list.
+///
+/// If `has_just_stepped` is set during a lesson's task, the text scrolls to the narration of the
+/// step that the user has just taken.
 pub(crate) fn render(
     app: &mut App,
     layout: Layout,
@@ -82,8 +88,8 @@ pub(crate) fn render(
 ) -> (Screen, Vec<ClickTarget>) {
     let ((grid, areas), text_width) = match layout {
         Layout::Full { sandbox_size, slide_size } => {
-            // The first session is the lesson or run that the user opened. Only a lesson has a
-            // guide.
+            // The first session is the lesson or run that the user opened, so an experiment on top
+            // of it doesn't change the size. Only a lesson has a guide.
             let is_sandbox =
                 app.workspace().sessions().first().is_some_and(|session| session.guide().is_none());
             let size = if is_sandbox { sandbox_size } else { slide_size };
@@ -103,8 +109,8 @@ pub(crate) fn render(
         if section.narrates_task_step && has_just_stepped {
             scroll_target = text.len().checked_sub(1);
         }
-        // Tell the app how far its panel is scrolled. The full layout did that when it drew the
-        // grid.
+        // Tell the app how far its panel is scrolled. In the full layout, `draw_full_screen` has
+        // already done that.
         if let (Layout::Compact { .. }, Some(scroll)) = (layout, section.panel_scroll) {
             app.set_panel_fit_and_scroll(paxoscope::tui::app::PanelFit::default(), scroll);
         }

@@ -1,4 +1,7 @@
-//! Decides when the page speaks. Each input gets one *answer*. Autoplay is silent until it ends.
+//! Decides when the web page makes an announcement to a screen reader.
+//!
+//! Each input from the user gets one announcement, which is called its *answer*. The steps of
+//! autoplay are not announced, but the screen on which autoplay stops is.
 
 use std::time::Duration;
 
@@ -8,32 +11,35 @@ use serde::Serialize;
 
 use crate::event::Event;
 
-/// How long an answer waits for a search, so that it can begin with the verdict, such as "Mistake."
+/// The maximum time for which an answer is delayed while the model checker is searching. The delay
+/// lets the answer begin with the verdict, such as "Mistake."
 const MAX_WAIT_FOR_SEARCH: Duration = Duration::from_secs(1);
 
-/// The screen in words.
+/// The text that a screen reader gets for the current screen.
 #[derive(Serialize, Debug)]
 pub struct Speech {
     /// The lines to speak now.
     pub announcement: Vec<String>,
-    /// All lines of the screen, to be read at leisure.
+    /// All lines of the screen, which the user can read at their own pace.
     pub description: Vec<String>,
 }
 
-/// What a screen reader has been told, and what it is still owed.
+/// Tracks what has been announced to a screen reader, and whether another announcement is due.
 #[derive(Default)]
 pub(crate) struct Speaker {
     announcer: Announcer,
-    /// The time since the input that has yet to be answered, if there is one.
+    /// The time since the user's latest input, or `None` if that input has been answered.
     unanswered_for: Option<Duration>,
-    /// Whether something other than such an input may have changed the screen.
+    /// Whether the screen may have changed since the last announcement for a reason that gets no
+    /// answer, such as autoplay, the mouse wheel or a write by another tab.
     may_have_news: bool,
-    /// Whether the run was moving on its own after the previous event.
+    /// Whether the run was advancing without input, as in autoplay, after the previous event.
     was_playing: bool,
 }
 
 impl Speaker {
-    /// Records that `elapsed` has passed in `app`, which is about to handle `event`.
+    /// Records that `elapsed` has passed and that `event` has arrived. Call this before `app`
+    /// handles the event.
     pub(crate) fn before_event(&mut self, app: &App, elapsed: Duration, event: &Event) {
         if self.was_playing {
             self.announcer.skip_steps(app);
@@ -77,7 +83,8 @@ impl Speaker {
         if !news.is_empty() {
             return news;
         }
-        // A key that closes a panel adds nothing to the screen, but must not seem to be lost.
+        // Nothing on the screen is new, for example because the key only closed a panel. Repeat the
+        // screen's first line, so that the user knows that the key was received.
         self.announcer.description().into_iter().take(1).collect()
     }
 }

@@ -1,7 +1,7 @@
 //! The app in one browser tab: turns each [`Event`] from `page.js` into a [`Response`].
 //!
-//! The user's *work* is a run or the progress in a lesson, and is saved in local storage. A
-//! lesson's *guide* tracks its current *frame*: what it shows between two key presses.
+//! The tab also keeps the browser's history up to date, and saves the user's
+//! [work](crate::local_storage) in local storage.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -22,7 +22,8 @@ use crate::local_storage::{self, LocalStorage};
 use crate::screen::{self, Screen};
 use crate::speech::{Speaker, Speech};
 
-/// The result of handling an event. An error is only ever shown to the user, as a notice.
+/// The result of handling an event. The error needs no specific type, because it is only shown to
+/// the user as a notice.
 type EventResult = Result<Vec<Effect>, Box<dyn Error>>;
 
 /// Everything that `page.js` must do after an event.
@@ -34,11 +35,11 @@ pub struct Response {
     /// Whether `page.js` must send [`Event::Tick`] to continue an animation, autoplay or model
     /// checking.
     pub is_animating: bool,
-    /// What a screen reader gets, or `None` if it is to stay silent.
+    /// The text for a screen reader, or `None` if there is nothing to announce.
     pub speech: Option<Speech>,
     /// The change to the browser's history, if there is one.
     pub history: Option<HistoryUpdate>,
-    /// The entries to write to storage. An empty text removes its entry.
+    /// The entries to write to local storage, by key. An empty text removes the entry.
     pub writes: BTreeMap<String, String>,
     /// A file to download.
     pub download: Option<Download>,
@@ -68,9 +69,11 @@ pub struct Download {
 pub struct Tab {
     app: App,
     layout: Layout,
-    /// What each clickable part of the latest screen does. [`Event::Click`] has an index into this.
+    /// What each clickable part of the latest screen does. [`Event::Click`] carries an index into
+    /// this list.
     click_targets: Vec<ClickTarget>,
-    /// Whether the latest input led to another step of the run, rather than to a hint or a menu.
+    /// Whether the latest key or click moved the run to another step, while staying on the same
+    /// [frame](paxoscope::lesson::LessonFrame) if a lesson is open.
     has_just_stepped: bool,
     speaker: Speaker,
     storage: LocalStorage,
@@ -132,7 +135,8 @@ impl Tab {
         }
     }
 
-    /// Sets the current time in seconds since the Unix epoch, which dates the saved runs.
+    /// Sets the current time in seconds since the Unix epoch. It is used for the dates of saved
+    /// runs.
     pub const fn set_unix_time(&mut self, seconds: u64) {
         self.app.set_unix_time(seconds);
     }
@@ -160,9 +164,9 @@ impl Tab {
         })
     }
 
-    /// Returns the URL fragment for the address bar. For a custom lesson, it contains the lesson's
-    /// source, so that the URL works in any browser. The fragment is empty if the lesson is too
-    /// long, or nothing is open.
+    /// Returns the URL fragment for the address bar. For a custom lesson, the fragment contains the
+    /// lesson's source, so that the URL works in any browser. Returns an empty string if that
+    /// lesson is too long for a link, or if nothing is open.
     fn address_fragment(&self) -> String {
         let custom_lessons = self.app.workspace().library().custom_lessons();
         let link = match self.link_to_open_work() {
@@ -188,13 +192,14 @@ impl Tab {
 
     /// Brings the current history entry up to date, and returns the change, if there is one.
     fn update_history_entry(&mut self, is_key_or_click: bool) -> Option<HistoryUpdate> {
-        // A run that takes another's place, or goes on under a new name, is not stored until it
-        // changes. Until then, a reload opens the run that it came from.
+        // Keep the previous key if the open run is not stored yet. A run that has replaced another
+        // run, or that has been given a new name, is not stored until it changes. Until then, a
+        // reload opens the run that it came from.
         let earlier_work =
             self.history_entry.open_work.clone().filter(|_| self.app.session().is_some());
         let open_work = self.storage_key_for_reload().or(earlier_work);
-        // A link such as `#slides/13` stays in the address until the user does something. It then
-        // becomes `#slides`, so that a bookmark resumes where they left off.
+        // A link such as `#slides/13` stays in the address bar until the user presses a key or
+        // clicks. It then becomes `#slides`, so that a bookmark resumes where the user left off.
         let fragment = if is_key_or_click && open_work.is_some() {
             self.address_fragment()
         } else {
@@ -208,7 +213,8 @@ impl Tab {
         Some(HistoryUpdate::Replace(entry))
     }
 
-    /// Returns the key of the work to reopen if the user reloads the tab, if that work is stored.
+    /// Returns the storage key of the work to reopen if the user reloads the tab. Returns `None` if
+    /// nothing is open, or if the open run is not stored yet.
     fn storage_key_for_reload(&self) -> Option<String> {
         let work = self.app.workspace().current_save_file_key()?;
         match work {
@@ -231,7 +237,8 @@ impl Tab {
             Event::Navigate(entry) => return self.navigate(entry),
             Event::OpenFile { name, text } => {
                 let mut effects = self.open_file(&name, &text)?;
-                // A reload can't read the file again.
+                // Save the file's contents now, because the tab can't read the file again after a
+                // reload.
                 effects.extend(self.app.save_even_if_unchanged());
                 return Ok(effects);
             }
@@ -333,8 +340,8 @@ impl Tab {
         self.navigate(startup.entry)
     }
 
-    /// Opens the saved run or lesson that `entry` names. If there is none, follows the entry's URL
-    /// fragment. An empty fragment leads to the home screen.
+    /// Opens the saved run or lesson that `entry` names. If there is no such run or lesson, follows
+    /// the entry's URL fragment. An empty fragment leads to the home screen.
     fn navigate(&mut self, entry: HistoryEntry) -> EventResult {
         self.go_home();
         let work = entry.open_work.as_deref().and_then(local_storage::parse_storage_key);
@@ -353,7 +360,7 @@ impl Tab {
 
     /// Opens the run `name`. Returns `None` for an unknown name.
     fn open_saved_run(&mut self, name: &str) -> Option<Vec<Effect>> {
-        // No lock is needed, because this tab is told if another one writes the run.
+        // No lock is needed, because this tab gets an event if another tab writes the run.
         let has_exclusive_access = true;
         let result =
             self.app.open_saved_run(name, self.storage.saved_run(name)?, has_exclusive_access);
@@ -377,8 +384,8 @@ impl Tab {
         })
     }
 
-    /// Opens a lesson at `page`, or else where the student left off, even if that is its result
-    /// page.
+    /// Opens the lesson `id` at `page`. If `page` is `None`, opens the lesson where the student
+    /// left off, even if that is the page with their result.
     fn open_lesson(&mut self, id: &str, page: Option<usize>) -> EventResult {
         let Some(lesson) = self.app.workspace().library().find_lesson(id).cloned() else {
             return Err(format!("There is no lesson `{id}`. Check the link.").into());
@@ -395,8 +402,8 @@ impl Tab {
         Ok(self.app.open(session))
     }
 
-    /// Opens a scenario or a lesson. A lesson is also stored, so that it is listed from now on.
-    /// A file with an error changes nothing.
+    /// Opens `text` as a scenario or a lesson. A lesson is also stored, so that it appears in the
+    /// list of lessons from now on. If the file has an error, nothing changes.
     fn open_file(&mut self, name: &str, text: &str) -> EventResult {
         let effects = self.app.open_file_contents(name, text)?;
         if is_lesson_source(text)
@@ -408,7 +415,8 @@ impl Tab {
         Ok(effects)
     }
 
-    /// Responds with a link to what is on screen. A run too long for a link is downloaded instead.
+    /// Adds a link to what is on screen to the response. If a run is too long for a link, it is
+    /// downloaded as a file instead.
     fn share(&mut self) -> Result<(), Box<dyn Error>> {
         let session =
             self.app.session().ok_or("First open the lesson or the run that you want to share.")?;
