@@ -1,13 +1,15 @@
-// Tests what the page offers to screen readers and for low vision. Run it through web/test-browser.sh.
+// Tests the page's support for screen readers and for users with low vision. Run it through
+// web/test-browser.sh.
 //
-// #announcement is the live region, which says what is new. #description has the whole screen.
+// #announcement is the live region, which says what is new. #description describes the whole
+// screen.
 import assert from "node:assert/strict"
 import { readFileSync } from "node:fs"
 import { test } from "node:test"
 import axe from "axe-core"
 import { LAPTOP, PHONE, open, press, waitForAnimationEnd, waitForText } from "./chromium.mjs"
 
-// Longer than the page delays an announcement.
+// How long to wait for further announcements. It exceeds ANNOUNCEMENT_DELAY_MS in page.js.
 const SILENCE_MS = 400
 const ZOOMED_LAPTOP = { viewport: { width: 683, height: 325 }, deviceScaleFactor: 2 }
 
@@ -30,7 +32,7 @@ async function takeAnnouncements(page) {
   return page.evaluate(() => heard.splice(0))
 }
 
-// Presses `key`, and returns its only announcement.
+// Presses `key`, asserts that exactly one announcement follows, and returns that announcement.
 async function answerTo(page, key) {
   await press(page, key)
   await waitForAnimationEnd(page)

@@ -84,8 +84,8 @@ test("the page says what it is and where to start, even from a file", async () =
   await page.waitForURL(/#introduction$/)
 })
 
-// Opens the page as a server with the Content-Security-Policy `policy` sends it. The page's global
-// `violations` lists the directives that have blocked something.
+// Opens the page as if its server had sent the Content-Security-Policy `policy`. The page's global
+// variable `violations` lists the directives that have blocked something.
 async function openWithPolicy(policy) {
   const page = await (await browser.newContext(DESKTOP)).newPage()
   await page.addInitScript(() => {
@@ -123,7 +123,7 @@ test("a student clicks from the home screen to a copied result", async () => {
   await playToResult(page, async () => {
     const screen = await gridText(page)
     // In a task, asking for hints ([H]) eventually plays the solution. A question offers neither
-    // [H] nor [Space], so it gets its first answer.
+    // [H] nor [Space], so the test picks its first choice.
     await click(page, ["[H", "[Space", "[1]"].find(key => screen.includes(key)))
   })
   await page.reload()
@@ -353,7 +353,7 @@ test("a failed save is reported until saving works again", async () => {
 
 const storedRunKeys = page => page.evaluate(() => Object.keys(localStorage).filter(key => key.includes("/run/")))
 
-// Uses up the storage to its last character, as another page of the same site might.
+// Runs in the browser. Fills local storage completely, as another page of the same site might.
 function fillStorage() {
   let filler = ""
   for (let length = 1 << 23; length > 0; length >>= 1) {
@@ -502,7 +502,8 @@ async function shownSolution(fragment) {
   return storedSolution(page)
 }
 
-// Unlike Playwright's own tap, this one doesn't scroll to its target.
+// Taps `locator`, and fails if its center is off screen or covered. Playwright's own tap would
+// scroll to the element first.
 async function tapInSight(locator) {
   const position = await locator.evaluate(element => {
     const { x, y, width, height } = element.getBoundingClientRect()
@@ -521,7 +522,7 @@ async function tapAction(page, action) {
   const words = text => text.replace("none", "0").replace("rejects", "to").match(/[\w.]+/g).join(" ")
   // A button says `p1b(0.1, 3 pvalues)` for a p1b whose list is too long for it.
   const abridged = target.replace(/\[.+\]/, list => `${list.split("), (").length} pvalues`)
-  // A late rejection says so instead of naming the ballot that it rejects.
+  // The button for a late rejection says `late` instead of naming the rejected ballot.
   const late = target.replace(/to [\d.]+/, "late")
   const buttons = page.locator("#messages button")
   const labels = await buttons.allInnerTexts()
@@ -545,7 +546,7 @@ for (const { fragment, ending } of builtInTasks()) {
   })
 }
 
-// Returns where the characters of `text` begin in a phone's text, in pixels from the left.
+// Returns the x coordinate, in pixels, at which `text` begins in the phone layout's #text.
 function leftEdgeOf(page, text) {
   return page.locator("#text span", { hasText: text }).evaluate(({ firstChild }, text) => {
     const range = new Range()
@@ -674,7 +675,8 @@ test("a tablet in landscape gets the full screen and a toolbar", async () => {
   await screenshot(page, "tablet-landscape")
 })
 
-// Runs in the browser. Returns what a finger can't bring into sight, or undefined.
+// Runs in the browser. Returns the name of a part of the page that is cut off and that the user
+// can't scroll into view, or undefined if there is none.
 function findPartOutOfReach() {
   const [canvas, grid, bar] = ["canvas", "grid", "bar"].map(id => document.getElementById(id))
   const contains = (outer, inner) => inner.top > outer.top - 1 && inner.bottom < outer.bottom + 1
@@ -711,7 +713,7 @@ for (const [width, height] of [[390, 664], [360, 600], [750, 342], [820, 1100]])
   })
 }
 
-// Returns how many buttons of the text are cut off or covered, by more than their padding.
+// Returns the number of buttons in #text that are cut off or covered by more than their padding.
 const countHiddenButtons = page => page.locator("#text button").evaluateAll(buttons => buttons.filter(button => {
   const { x, width, bottom } = button.getBoundingClientRect()
   return !button.contains(document.elementFromPoint(x + width / 2, bottom - 9))

@@ -1,4 +1,4 @@
-// Starts Chromium for the test file that imports this, and has the helpers to drive it.
+// Starts Chromium for the test file that imports this module, and provides helpers to drive it.
 import assert from "node:assert/strict"
 import { after, afterEach, before } from "node:test"
 import { chromium } from "playwright-core"

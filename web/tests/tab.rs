@@ -145,7 +145,7 @@ impl TestTab {
         self.response.link.take().unwrap().fragment
     }
 
-    /// Returns the text that a phone shows below the cluster, and that a screen reader gets.
+    /// Returns the text that a phone shows below the cluster. The full layout has this text too.
     fn text(&self) -> String {
         strip_tags(&self.response.screen.text.join("\n")).replace('\u{a0}', " ")
     }
@@ -835,7 +835,7 @@ fn task_scrolls_to_its_narration_only_after_a_move_with_no_panel_open() {
     }
 }
 
-/// Presses `key`, and returns each announcement of the next 30 redraws.
+/// Presses `key`, and returns the announcements that are made during the next 30 redraws.
 fn announcements_after(tab: &mut TestTab, key: &str) -> Vec<String> {
     tab.press(key);
     let mut announcements = Vec::new();
