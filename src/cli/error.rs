@@ -1,4 +1,4 @@
-//! Why a subcommand can fail, and its exit code if it does.
+//! The error type of the subcommands, and the exit code for a failed subcommand.
 
 use std::io;
 

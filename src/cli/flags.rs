@@ -95,7 +95,8 @@ impl DisplayFlags {
         }
     }
 
-    /// Returns only what the flags ask for, because a file isn't viewed in this terminal.
+    /// Returns the display options for an exported file. They depend only on the flags, because the
+    /// current terminal's capabilities don't matter for a file.
     pub(crate) const fn display_options_for_file(&self) -> DisplayOptions {
         DisplayOptions {
             is_monochrome: false,
@@ -117,9 +118,9 @@ impl DisplayFlags {
     }
 }
 
-/// The values of `TERM` for terminals with at most 16 colors. They get no color at all: a leader's
-/// orange would become red, the color of faults. `xterm` and `screen` are not listed, because in
-/// practice they have 256 colors.
+/// The values of `TERM` for terminals with at most 16 colors. We draw in monochrome on these
+/// terminals, because a leader's orange would appear as red, which is the color of faults. `xterm`
+/// and `screen` are not listed, because in practice they support 256 colors.
 const TERMS_WITH_FEW_COLORS: [&str; 8] = [
     "linux",
     "linux-16color",
