@@ -35,7 +35,7 @@ pub(super) struct EventLoop<'a, F> {
     terminal: Option<CrosstermTerminal>,
     input_reader: InputReader,
     click_areas: ClickAreas,
-    /// Whether the last redraw only said that the window is too small.
+    /// Whether the last redraw showed the "window too small" message instead of the app.
     is_window_too_small: bool,
     last_tick: Instant,
     needs_redraw: bool,
@@ -74,7 +74,8 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
             if self.signals.take_resumed() {
                 self.terminal = None;
                 self.needs_redraw = true;
-                // Otherwise autoplay would race to make up for the time spent suspended.
+                // Reset the tick time, so that autoplay doesn't try to catch up on the time that
+                // the process spent suspended.
                 self.last_tick = Instant::now();
             }
             if self.needs_redraw || self.app.needs_frequent_ticks() {
@@ -110,7 +111,8 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
     /// Waits for input or for the next redraw, advances the app's clock, and handles the input.
     fn tick_and_handle_input(&mut self) -> io::Result<Vec<Effect>> {
         let is_animating = self.app.needs_frequent_ticks();
-        // A search may have used most of the interval, and a full wait would delay its verdict.
+        // Wait only for the rest of the redraw interval. The model checker may have used most of
+        // the interval in the last tick, and waiting a full interval would slow down its search.
         let until_redraw = REDRAW_INTERVAL.saturating_sub(self.last_tick.elapsed());
         let timeout =
             if is_animating { until_redraw.max(PENDING_EVENT_TIMEOUT) } else { IDLE_POLL_INTERVAL };
@@ -121,7 +123,8 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
         let mut effects = self.app.tick(now - self.last_tick);
         self.last_tick = now;
 
-        // Queued events share one redraw, so that fast input isn't drawn key by key.
+        // Handle the queued events before the next redraw, so that fast input doesn't cost one
+        // redraw per key.
         let started = Instant::now();
         while let Some(input) = next_input {
             effects.extend(if self.is_window_too_small {
@@ -134,8 +137,8 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
             }
             next_input = self.input_reader.poll(PENDING_EVENT_TIMEOUT)?;
         }
-        // Move `PollFiles` behind any `Save`. A poll loads what other Paxoscope processes have
-        // saved, which could overwrite our unsaved changes.
+        // Move `PollFiles` to the end, so that it runs after any `Save`. `PollFiles` loads what
+        // other Paxoscope processes have saved, which could overwrite our unsaved changes.
         effects.sort_by_key(|effect| *effect == Effect::PollFiles);
         Ok(effects)
     }
@@ -144,7 +147,8 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
     fn run_effects(&mut self, effects: Vec<Effect>) -> io::Result<ControlFlow<()>> {
         let mut queue = VecDeque::from(effects);
         while let Some(effect) = queue.pop_front() {
-            // `PollFiles` usually finds no change. If it finds one, a `Redraw` follows.
+            // `PollFiles` needs no redraw of its own, because it returns a `Redraw` effect if
+            // anything has changed.
             self.needs_redraw |= effect != Effect::PollFiles;
             match effect {
                 Effect::Quit => return Ok(ControlFlow::Break(())),
@@ -171,7 +175,8 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
     }
 }
 
-/// Ignores most input, because the user couldn't see its effect.
+/// Handles `input` while the window is too small to show the app. Most input is ignored, because
+/// the user wouldn't see its effect.
 fn handle_input_while_too_small(app: &mut App, input: &Input) -> Vec<Effect> {
     match input {
         Input::Key(Key::Char('q')) => app.handle_key(Key::Ctrl('c')),
@@ -196,7 +201,8 @@ fn handle_input(app: &mut App, input: &Input, click_areas: &ClickAreas) -> Vec<E
             }
             _ => Vec::new(),
         },
-        // The terminal may have reflowed its contents, even if it is back at its old size.
+        // Repaint everything, because the terminal may have reflowed its contents even if it is
+        // back at its old size.
         Input::Resize => vec![Effect::RepaintAll],
     }
 }

@@ -15,7 +15,8 @@ use crate::tui::app::Key;
 
 /// Characters that follow each other within this time belong to one burst.
 const BURST_GAP: Duration = Duration::from_millis(3);
-/// How long the rest of an escape sequence or a paste may take over a slow connection.
+/// How long to wait for the next character of an escape sequence or a paste, which a slow
+/// connection may delay.
 const SLOW_CONNECTION_DELAY: Duration = Duration::from_millis(100);
 /// A burst is split at this length, so that endless input can't freeze the screen.
 const MAX_BURST_BYTES: usize = 4_096;
@@ -62,8 +63,12 @@ impl InputReader {
         }
     }
 
-    /// Reads what follows an Esc, and returns the key, or `None` for an unknown escape sequence. If
-    /// the `Esc [ A` of the up arrow arrives slowly, crossterm reports it as three keys.
+    /// Reads the rest of an escape sequence after an Esc, and returns the key that it encodes. This
+    /// is needed because crossterm reports a sequence that arrives slowly, such as the up arrow's
+    /// `Esc [ A`, as separate keys.
+    ///
+    /// Returns [`Key::Esc`] if no sequence follows, and `None` if the sequence is unknown or
+    /// incomplete.
     fn finish_escape_sequence(&mut self) -> io::Result<Option<Key>> {
         if self.next_char_if(SLOW_CONNECTION_DELAY, |char| "[O".contains(char))?.is_none() {
             return Ok(Some(Key::Esc));
@@ -81,8 +86,9 @@ impl InputReader {
         Ok(None)
     }
 
-    /// Reads the burst that begins with `first`. A burst without a word is a series of keys. A
-    /// burst with a word is a paste, and a line break at its end also presses Enter.
+    /// Reads the burst that begins with `first`. If the burst contains a word (see
+    /// [`ends_with_word`]), it is returned as a paste, followed by Enter if it ends with a line
+    /// break. Otherwise its characters are returned as separate keys, one per call to `poll`.
     fn finish_burst(&mut self, first: char) -> io::Result<Option<Input>> {
         let (mut text, mut is_paste) = (String::from(first), false);
         while text.len() < MAX_BURST_BYTES {
@@ -168,7 +174,8 @@ fn translate_key(key: &KeyEvent) -> Option<Key> {
     if key.kind == KeyEventKind::Release {
         return None;
     }
-    // AltGr arrives as Ctrl+Alt, together with the character that it produced.
+    // AltGr arrives as Ctrl+Alt, together with the character that it produced. That combination
+    // counts as neither Ctrl nor Alt, so the character is typed.
     let modifiers = key.modifiers & (KeyModifiers::CONTROL | KeyModifiers::ALT);
     let is_ctrl = modifiers == KeyModifiers::CONTROL;
     let is_alt = modifiers == KeyModifiers::ALT;

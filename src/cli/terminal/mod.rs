@@ -3,9 +3,9 @@
 //! The terminal is restored however the program ends: by quitting, an error, a signal or a panic.
 //!
 //! Known limitation: a dropped connection can lose the end of an escape sequence, such as a
-//! bracketed paste. Crossterm may then wait forever and report no keys, not even ctrl-c. The user
-//! has to close the window, which loses no work. We don't let the terminal turn ctrl-c into a
-//! signal, because pasted text could then end the program.
+//! bracketed paste. Crossterm may then wait forever and report no keys, not even Ctrl-C. The user
+//! has to close the window, but loses no work. Letting the terminal turn Ctrl-C into a signal would
+//! provide a way out, but pasted text could then end the program.
 
 mod event_loop;
 mod input;
@@ -40,10 +40,12 @@ const PANIC_MESSAGE: &str = concat!(
      you last pressed, to your instructor or to the project you got Paxoscope from."
 );
 
-/// The largest area that is drawn. A terminal can claim 65535x65535 cells, too many for memory.
+/// The largest area that is drawn. A terminal can report a size of 65535x65535 cells, which would
+/// take too much memory.
 const MAX_SCREEN: Rect = Rect::new(0, 0, 1_000, 500);
 
-/// Ratatui's terminal, never dropped: its destructor panics if the window has been closed.
+/// Ratatui's terminal. It is never dropped, because its destructor panics if the window has been
+/// closed.
 type CrosstermTerminal = ManuallyDrop<DefaultTerminal>;
 
 /// Checks that the program is running in a terminal.
@@ -72,7 +74,8 @@ pub fn run(
     run_effect: impl FnMut(&mut App, Effect) -> Vec<Effect>,
 ) -> io::Result<ExitCode> {
     ensure_terminal()?;
-    // Our widgets obey `NO_COLOR` themselves. Crossterm would also drop bold and reverse video.
+    // Stop crossterm from applying `NO_COLOR`, because it would also drop bold and reverse video.
+    // Our widgets apply `NO_COLOR` themselves.
     force_color_output(true);
     install_panic_hook();
     let signals = Signals::listen()?;
@@ -108,7 +111,7 @@ fn init_terminal(mouse_enabled: bool) -> io::Result<CrosstermTerminal> {
     }
     // Crossterm starts to watch for resizes at its first poll, so poll before reading the size.
     event::poll(Duration::ZERO)?;
-    // A full-screen viewport would ignore `MAX_SCREEN`.
+    // Use a fixed viewport, because a full-screen viewport would ignore `MAX_SCREEN`.
     let viewport = Viewport::Fixed(screen_area()?);
     let backend = CrosstermBackend::new(io::stdout());
     let mut terminal = Terminal::with_options(backend, TerminalOptions { viewport })?;
@@ -122,8 +125,8 @@ fn force_repaint(terminal: &mut DefaultTerminal) -> io::Result<()> {
     terminal.resize(screen_area()?)
 }
 
-/// Returns the area to draw in. A terminal that doesn't know its size, such as a serial line,
-/// reports 0.
+/// Returns the area to draw in. Falls back to the standard size if the terminal reports a size of
+/// 0, as a serial line does.
 fn screen_area() -> io::Result<Rect> {
     let (columns, rows) = match crossterm::terminal::size()? {
         (0, _) | (_, 0) => STANDARD_SCREEN_SIZE,
@@ -143,7 +146,8 @@ fn restore_terminal() {
     let _ = execute!(out, event::DisableMouseCapture);
     let _ = execute!(out, event::DisableBracketedPaste);
     let _ = execute!(out, ResetColor);
-    // By default, GNU screen has no alternate screen, so the prompt would land inside the picture.
+    // Clear the screen first. GNU screen has no alternate screen by default, so the shell's prompt
+    // would otherwise appear in the middle of what we drew.
     let _ = execute!(out, Clear(ClearType::All), cursor::MoveTo(0, 0));
     let _ = execute!(out, LeaveAlternateScreen);
     let _ = execute!(out, cursor::Show);

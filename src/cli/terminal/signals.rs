@@ -31,15 +31,15 @@ impl Signals {
 
     /// Returns the exit code for the termination signal received, if any.
     ///
-    /// A closed terminal counts as `SIGHUP` even if no signal came, because a process outside the
-    /// terminal's session is not sent one.
+    /// A closed terminal counts as `SIGHUP` even if no signal arrived, because a process outside
+    /// the terminal's session doesn't receive that signal.
     pub(super) fn exit_code(&self) -> Option<ExitCode> {
         let is_closed = || cfg!(unix) && crossterm::terminal::window_size().is_err();
         let signal = match self.termination.load(Ordering::SeqCst) {
             0 => is_closed().then_some(SIGHUP)?,
             signal => signal,
         };
-        // The shell's convention for a process that a signal has ended.
+        // By convention, a process that is ended by a signal exits with 128 plus the signal number.
         Some(ExitCode::from(128 + signal as u8))
     }
 
