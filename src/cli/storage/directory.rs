@@ -76,7 +76,8 @@ pub(super) fn progress_file_name(lesson_id: &str) -> String {
     format!("lesson-{lesson_id}.ron")
 }
 
-/// Returns `NAME.old`, or `NAME.old2` and so on if that is taken.
+/// Returns `path` with the extension `.old`, or with `.old2`, `.old3` and so on if that file
+/// already exists.
 pub(super) fn unused_backup_path(path: &Path) -> PathBuf {
     let mut backup = path.with_extension("old");
     let mut number = 1;

@@ -1,14 +1,18 @@
 //! Saves the user's runs and lesson progress in the data directory.
 //!
-//! Several *windows*, which are running Paxoscope processes, may share the directory. Only the
-//! window that holds a run's lock writes that run, and any other window works on a copy. Every
-//! window may write a lesson's progress, by a three-way merge with the file. The merge's *baseline*
-//! is the progress that the window last loaded or saved. Every save replaces its file atomically.
+//! A *window* is one running Paxoscope process, and several windows may share the directory. A
+//! file's *baseline* is the data that this window last loaded from the file or saved to it. Every
+//! save replaces its file atomically. Two rules keep windows from overwriting each other's work:
+//!
+//! - Only the window that holds a run's lock writes that run. Any other window works on a copy.
+//! - Any window may write a lesson's progress. It does so with a three-way merge of its own
+//!   progress, the file and the baseline.
 //!
 //! Any disk access can hang, so after startup a [`Worker`] thread does the I/O, and [`Storage`]
-//! sends it jobs. A *poll* asks the worker for a [`DiskReport`], which says whether saving works
-//! and what other windows have changed. If the report is late, the user sees "not saved". Only an
-//! edited lesson is reread on the app's own thread.
+//! sends it jobs. The exception is an edited lesson file, which is reread on the app's thread.
+//!
+//! A *poll* asks the worker for a [`DiskReport`], which says whether saving works and what other
+//! windows have changed. If the report is late, the user sees "not saved".
 
 mod directory;
 mod run_lock;
@@ -37,7 +41,7 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(3);
 
 const COPY_NOTICE: &str = "Another window has opened this run, so you are working on a copy.";
 
-/// Returns a random number, for a name that no other window or lesson has.
+/// Returns a random number, which is used to make the ids of windows and new lessons unique.
 pub(crate) fn random_number() -> u64 {
     // A hasher's random key is the standard library's only stable source of randomness.
     RandomState::new().build_hasher().finish()
@@ -47,12 +51,12 @@ pub(crate) fn random_number() -> u64 {
 pub(crate) struct Storage {
     jobs: Sender<Job>,
     awaited_report: Option<AwaitedReport>,
-    /// The modification time and length that each custom lesson's file had when last read, by path.
-    /// They are never compared with the current time, because the file system's clock may be off.
+    /// The stamp that each custom lesson's file had when it was last read, by path. A stamp is
+    /// never compared with the current time, because the file system's clock may be wrong.
     lesson_stamps: BTreeMap<String, FileStamp>,
 }
 
-/// A report that has been asked for, and has not been passed to the app yet.
+/// A report that has been requested from the worker, but not yet passed to the app.
 struct AwaitedReport {
     reply: Receiver<DiskReport>,
     asked_at: Instant,
@@ -98,7 +102,8 @@ impl Storage {
         reply
     }
 
-    /// Saves `data` without waiting. A failure is shown and retried by [`Self::poll`].
+    /// Queues `data` for saving, and returns at once. If the write fails, [`Self::poll`] retries it
+    /// and shows the error.
     pub(crate) fn save(&mut self, data: SaveData) {
         if let Some(awaited) = &mut self.awaited_report {
             awaited.saved_since.insert(data.file_key());
@@ -106,8 +111,9 @@ impl Storage {
         self.submit_job(|worker| worker.queue_save(data));
     }
 
-    /// Passes `app` the previous poll's report, if it has arrived. Unless that report is still
-    /// awaited, asks for a new one and waits up to `timeout`. Returns `true` if a redraw is needed.
+    /// Passes the previous poll's report to `app`, and then requests a new report and waits up to
+    /// `timeout` for it. If the previous report is still outstanding, no new one is requested.
+    /// Returns `true` if a redraw is needed.
     pub(crate) fn poll(&mut self, app: &mut App, timeout: Duration) -> bool {
         let needs_redraw = self.receive_report(app, Duration::ZERO);
         if self.awaited_report.is_some() {
@@ -129,7 +135,7 @@ impl Storage {
             return false;
         };
         let Ok(report) = awaited.reply.recv_timeout(timeout) else {
-            // An error on screen, such as a full disk, is not replaced by "not responding".
+            // Don't replace a more specific error, such as a full disk, with "not responding".
             let has_timed_out = app.save_error().is_none() && is_report_overdue(awaited.asked_at);
             self.awaited_report = Some(awaited);
             return has_timed_out
@@ -147,8 +153,8 @@ impl Storage {
         needs_redraw
     }
 
-    /// Passes `app` what other windows have saved or deleted, except for the files in
-    /// `saved_since`. Returns `true` if the report lists any change.
+    /// Tells `app` what other windows have saved or deleted, except for the files in `saved_since`.
+    /// Returns `true` if the report lists any change.
     fn pass_external_changes_to_app(
         &self,
         app: &mut App,
@@ -173,7 +179,8 @@ impl Storage {
         !report.changes.is_empty() || !report.deleted_runs.is_empty()
     }
 
-    /// Reloads the open lesson and returns `true` if `report` shows that its file has changed.
+    /// Reloads the open lesson if `report` shows that its file has changed. Returns `true` if it
+    /// did.
     fn reload_lesson_if_changed(&mut self, app: &mut App, report: &DiskReport) -> bool {
         let Some((file, stamp)) = &report.lesson_path_and_stamp else {
             return false;

@@ -1,4 +1,4 @@
-//! The lock that lets only one window (one running Paxoscope) at a time write a saved run.
+//! The lock that lets only one [window](crate::cli::storage) at a time write a saved run.
 
 use std::fs;
 use std::fs::{File, TryLockError};
@@ -50,8 +50,9 @@ impl RunLock {
 
 impl Drop for RunLock {
     fn drop(&mut self) {
-        // Window B may have opened the file just before we delete it. B could then lock the deleted
-        // file while window C locks a new one. A nonzero length tells B to give up.
+        // Delete the lock file, and then mark it as deleted by giving it a nonzero length. Another
+        // window may have opened the file just before the deletion. Without the mark, that window
+        // could lock the deleted file while a third window locks a new file at the same path.
         if fs::remove_file(&self.path).is_ok() {
             let _ = self.file.set_len(1);
         }

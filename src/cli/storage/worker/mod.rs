@@ -1,7 +1,7 @@
 //! The thread that reads and writes the data directory, so that a slow disk can't freeze the app.
 //!
-//! Other windows (Paxoscope processes) may write there too. To tell their changes from ours, the
-//! worker keeps a file's *baseline*: the contents that our app last loaded or wrote.
+//! Other [windows](crate::cli::storage) may write to the directory too. The worker tells their
+//! changes from ours by comparing a file with its [baseline](crate::cli::storage).
 
 mod progress;
 mod runs;
@@ -36,7 +36,8 @@ pub(super) struct ReportRequest {
     files_open_in_app: BTreeSet<SaveFileKey>,
     /// The path of the open lesson, unless it is built in.
     lesson_file: Option<String>,
-    /// Whether to look for changed runs. That can be slow, and only the home screen lists them all.
+    /// Whether to look for changed runs. The scan can be slow, so it is done only on the home
+    /// screen, which lists all saved runs.
     should_scan_runs: bool,
 }
 
@@ -60,7 +61,7 @@ pub(super) struct DiskReport {
     /// What other windows have saved, oldest first. For a saved run, this may be just the summary
     /// that the menu of saved runs shows, without the recorded steps.
     pub(super) changes: Vec<SaveData>,
-    /// The file stems of the runs that are gone.
+    /// The file stems of the runs whose files have been deleted.
     pub(super) deleted_runs: Vec<String>,
     /// The path of the open custom lesson, with the file's modification time and length.
     pub(super) lesson_path_and_stamp: Option<(String, FileStamp)>,
@@ -70,7 +71,7 @@ pub(super) struct DiskReport {
 #[derive(Default)]
 pub(super) struct Worker {
     data_dir: Option<PathBuf>,
-    /// Each file's newest unwritten data.
+    /// The newest data for each file that is waiting to be written.
     pending_writes: BTreeMap<SaveFileKey, SaveData>,
     /// The baseline of each lesson's progress and of each open run.
     baselines: BTreeMap<SaveFileKey, SaveData>,
@@ -98,15 +99,15 @@ impl Worker {
         }
     }
 
-    /// Does the jobs in order, and writes whenever the queue is empty. If several saves of one file
-    /// were queued, only the newest is written.
+    /// Runs the jobs in order, and writes the pending files whenever the queue is empty. If several
+    /// saves of one file were queued, only the newest is written.
     pub(super) fn do_jobs(mut self, queue: &Receiver<Job>) {
         while let Ok(job) = queue.recv() {
             job(&mut self);
             for job in queue.try_iter() {
                 job(&mut self);
             }
-            // After a failure, `write_and_report` tries again and tells the user.
+            // Ignore a failure here, because `write_and_report` retries the write and reports it.
             let _ = self.write_pending();
         }
     }
@@ -146,7 +147,8 @@ impl Worker {
         }
     }
 
-    /// A closed run keeps its lock and its baseline until its pending write succeeds.
+    /// Records which files the app has open, and drops the locks and baselines of closed runs. A
+    /// closed run with a pending write keeps both until that write succeeds.
     fn set_open_files_and_release_closed_runs(&mut self, open: BTreeSet<SaveFileKey>) {
         let is_needed = |key: &SaveFileKey| match key {
             SaveFileKey::Run(_) => open.contains(key) || self.pending_writes.contains_key(key),
@@ -171,8 +173,8 @@ impl Worker {
         files
     }
 
-    /// Writes everything that is pending, and the open files that have disappeared. What can't be
-    /// written remains pending, and the last error is returned.
+    /// Writes all pending data, and recreates any file that has disappeared while the app has it
+    /// open. Data that can't be written remains pending, and the last error is returned.
     pub(super) fn write_pending(&mut self) -> io::Result<()> {
         for (key, data) in &self.baselines {
             if self.files_open_in_app.contains(key)
@@ -201,10 +203,10 @@ impl Worker {
         fs::create_dir_all(file_io::parent_dir(&path))?;
         match data {
             SaveData::Run(_, run) => {
-                // A failure to lock is safe to ignore. We already hold the lock, or else the run is
-                // new and no other window knows it, so a failure means that the file system has no
-                // locks. Then other windows can't lock the run either, and so they save their
-                // changes to a copy.
+                // It is safe to ignore a failure to lock. Either we already hold the lock, or the
+                // run is new and no other window knows about it. A failure therefore means that the
+                // file system doesn't support locks. In that case, other windows can't lock the run
+                // either, so they save their changes to a copy.
                 let _ = self.lock_run(&key);
                 self.back_up_if_edited_externally(&key, &path)?;
                 self.replace_file(&path, &run.to_ron())

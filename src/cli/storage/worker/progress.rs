@@ -1,8 +1,8 @@
 //! How the storage thread reads and writes a student's progress in each lesson.
 //!
-//! Two windows (running Paxoscope processes) may have the same lesson open. So a save is a
-//! three-way merge of this window's progress, the file, and the *baseline*, which is the progress
-//! that this window last loaded or saved.
+//! Two [windows](crate::cli::storage) may have the same lesson open. Each save is therefore a
+//! three-way merge of this window's progress, the progress in the file, and the
+//! [baseline](crate::cli::storage).
 
 use std::fs::{File, TryLockError};
 use std::path::Path;
@@ -30,14 +30,15 @@ pub(crate) fn read_all_progress() -> Vec<Result<SaveData, FileError>> {
 }
 
 impl Worker {
-    /// Returns the progress that is new to this window, oldest first.
+    /// Reads the progress files that are new or have changed since this window last saw them,
+    /// oldest first.
     pub(super) fn read_changed_progress(&mut self) -> Vec<SaveData> {
         let mut changes = Vec::new();
         for path in self.take_changed_files(PROGRESS_DIR) {
             match read_progress(&path) {
                 Ok(progress) => changes.push(progress),
-                // Try again next time: `chmod` can fix the file without changing its modification
-                // time.
+                // Mark the file as unseen, so that the next call tries again. A `chmod` can make
+                // the file readable without changing its modification time.
                 Err(_) => _ = self.seen_stamps.remove(&path),
             }
         }
@@ -50,7 +51,8 @@ impl Worker {
         path: &Path,
         our_progress: &LessonProgress,
     ) -> io::Result<()> {
-        // On a file system without locks, two windows that write at once can lose a change.
+        // Fail only if another window holds the lock. On a file system without locks we save
+        // anyway, although two windows that write at the same time can then lose a change.
         let lock = wait_for_lock(&path.with_file_name(PROGRESS_LOCK));
         if let Err(TryLockError::WouldBlock) = lock {
             return Err(io::Error::other("another window is still saving its progress"));
@@ -66,8 +68,8 @@ impl Worker {
         };
         self.replace_file(path, &merged.to_ron())?;
         if merged != *our_progress {
-            // The app lacks the other window's work. Marking the file as unseen makes
-            // `read_changed_progress` return the merged file.
+            // The merge added another window's work, which the app doesn't have yet. Mark the file
+            // as unseen, so that `read_changed_progress` returns the merged progress.
             self.seen_stamps.remove(path);
         }
         Ok(())
@@ -93,8 +95,8 @@ impl Worker {
     }
 }
 
-/// Reads a lesson's progress. Fails if the file is not named after its lesson. A sync tool may
-/// leave such a file: `lesson-roles (conflict).ron`.
+/// Reads a lesson's progress from `path`. Fails if the file is not named after its lesson, as
+/// happens when a sync tool leaves a copy such as `lesson-roles (conflict).ron`.
 fn read_progress(path: &Path) -> Result<SaveData, FileError> {
     let file = file_io::display_path(path);
     let progress = LessonProgress::parse(&file, &file_io::read_text(path)?)?;
@@ -109,11 +111,11 @@ fn read_progress(path: &Path) -> Result<SaveData, FileError> {
     Ok(SaveData::LessonProgress(progress))
 }
 
-/// Locks the file `path` until the returned handle is dropped. Gives up after [`LOCK_TIMEOUT`],
+/// Locks the file `path` until the returned handle is dropped. Waits at most [`LOCK_TIMEOUT`],
 /// because a suspended window could hold the lock forever.
 fn wait_for_lock(path: &Path) -> Result<File, TryLockError> {
     let mut options = File::options();
-    // Microsoft Windows may refuse to truncate a file that is locked.
+    // Don't truncate the file, because Microsoft Windows may refuse to do so while it is locked.
     options.write(true).create(true).truncate(false);
     let file = options.open(path).map_err(TryLockError::Error)?;
     let started = Instant::now();

@@ -1,7 +1,6 @@
 //! How the storage thread lists, opens, locks and deletes saved runs.
 //!
-//! Only the window (Paxoscope process) that holds a run's lock may write the run. A run is
-//! *pending* while it has unwritten changes. Its *baseline* is what we last read or wrote.
+//! Only the [window](crate::cli::storage) that holds a run's lock may write the run.
 
 use std::fs::TryLockError;
 use std::path::Path;
@@ -20,8 +19,8 @@ impl Worker {
         files.iter().map(|path| read_run_for_listing(path)).collect()
     }
 
-    /// Returns the file stems of the runs that have disappeared since the last call. If such a file
-    /// is restored later, it counts as new.
+    /// Returns the file stems of the runs whose files have disappeared since the last call, except
+    /// for runs that are waiting to be written. If such a file is restored later, it counts as new.
     pub(super) fn take_deleted_runs(&mut self) -> Vec<String> {
         let is_run = |path: &Path| path.parent().is_some_and(|dir| dir.ends_with(RUNS_DIR));
         let deleted: Vec<_> = self
@@ -38,7 +37,8 @@ impl Worker {
             .collect()
     }
 
-    /// Returns the newest text of `run`, written or pending, and the result of trying to lock it.
+    /// Tries to lock `run`, and returns its text along with the result of that attempt. If the run
+    /// has changes that are not written yet, the text includes them.
     pub(in crate::cli::storage) fn lock_and_read_run(
         &mut self,
         run: &SaveFileKey,
@@ -84,7 +84,8 @@ impl Worker {
         if is_missing(path) || self.seen_stamps.get(path) == Some(&read_file_stamp(path)) {
             return Ok(());
         }
-        // A backup tool or a network file system may have changed only the modification time.
+        // Compare the contents too, because a backup tool or a network file system may have changed
+        // only the modification time.
         let baseline = self.baselines.get(run).map(|data| data.to_ron().into_bytes());
         if baseline == Some(fs::read(path)?) {
             return Ok(());
@@ -103,8 +104,8 @@ impl Worker {
     }
 }
 
-/// Parses only what the list of runs needs. An unreadable run is listed too, so that opening it can
-/// show the error.
+/// Reads only the fields that the list of saved runs shows. An unreadable run gets a placeholder
+/// entry, so that the user can open it and see the error.
 fn read_run_for_listing(path: &Path) -> SaveData {
     let stem = file_stem(path);
     let parsed =
