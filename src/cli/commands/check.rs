@@ -127,7 +127,6 @@ fn check_and_summarize_lesson(name: &str, text: &str) -> Result<String, Vec<File
 pub(super) fn check_lesson_fits_screen(lesson: Lesson) -> Result<(), FileError> {
     let lesson = Arc::new(lesson);
     let session = Session::lesson(&lesson)?;
-    // The guide holds the lesson's frames. A frame is what is shown between two key presses.
     let pages_and_keys: Vec<_> = session
         .guide()
         .into_iter()
@@ -166,8 +165,8 @@ pub(super) fn check_lesson_fits_screen(lesson: Lesson) -> Result<(), FileError> 
     Ok(())
 }
 
-/// Returns each key that reveals a hint or explains a wrong answer in `frame`, paired with a
-/// description of that text for error messages.
+/// Returns the keys that reveal more text in `frame`: a hint, or the explanation of a wrong answer.
+/// Each key is paired with a description of its text, for use in error messages.
 fn keys_that_reveal_text(frame: &LessonFrame) -> Vec<(char, String)> {
     match &frame.kind {
         FrameKind::Question(choices) => ('1'..)
@@ -194,7 +193,8 @@ fn check_and_summarize_scenario(name: &str, text: &str) -> Result<String, FileEr
     warn_of_unsafe_quorums(name, run.world().context());
     let actions = format_count(run.step_number() as usize, "action", "actions");
     let violation = describe_first_violation(&run).unwrap_or_default();
-    // Paxoscope writes a position into every file. In its own runs, skipping was the user's choice.
+    // Warn only about handwritten files, which usually have no saved position. Paxoscope writes a
+    // position into every run that it saves, and in those runs the user chose to skip time.
     if scenario.saved_position.is_none()
         && let Some(step) = run.first_step_that_skips_time()
     {
@@ -206,8 +206,8 @@ fn check_and_summarize_scenario(name: &str, text: &str) -> Result<String, FileEr
     Ok(format!("{actions}{violation}"))
 }
 
-/// Warns if the quorums of the two phases in the file `name` need not intersect. This is not an
-/// error, because unsafe quorums are useful in teaching.
+/// Warns if the file `name` sets quorum sizes that allow a phase 1 quorum and a phase 2 quorum to
+/// be disjoint. This is not an error, because unsafe quorums are useful in teaching.
 pub(super) fn warn_of_unsafe_quorums(name: &str, context: &ProtocolContext) {
     if !context.quorums_intersect() {
         let [phase1, phase2] = [Phase::One, Phase::Two]

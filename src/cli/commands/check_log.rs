@@ -56,7 +56,8 @@ fn check_and_print(path: &Path) -> Result<LogVerdict, CliError> {
             Ok(LogVerdict::Violation)
         }
         Err(LogError::Unusable(diagnostic)) => {
-            // Was a lesson or a run passed by mistake? Only a regular file can be reread to check.
+            // Check whether the user passed a lesson or a run by mistake. That means reading the
+            // input again, which is possible only for a regular file.
             let text = path.is_file().then(|| file_io::read_text(path).ok()).flatten();
             match file_io::reject_wrong_kind(path, &text.unwrap_or_default(), &[FileKind::Log]) {
                 Ok(()) => print_to_stderr(&diagnostic.render(&name)),

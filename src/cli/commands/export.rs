@@ -1,8 +1,8 @@
 //! `paxoscope export`: renders steps of a run or lesson as an SVG image, text or an event log.
 //!
-//! A *figure* is an exported drawing. It is made from the [`Scene`], which is all that the screen
-//! shows of a run. A *position* is a run's step number, or the index of a lesson's frame (what the
-//! lesson shows between two key presses).
+//! A *figure* is an exported drawing. It is rendered from the same [`Scene`] as the screen. In this
+//! module, a *position* is a step number in a run, or the index of a
+//! [frame](crate::lesson::LessonFrame) in a lesson.
 
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
@@ -153,7 +153,7 @@ pub(crate) fn run(args: &Args, flags: &DisplayFlags) -> Result<ExitCode, CliErro
     Ok(ExitCode::SUCCESS)
 }
 
-/// Fails if the extension of the output file promises another format.
+/// Fails if the output file's extension suggests a different format than `--format`.
 fn check_name_fits_format(args: &Args) -> Result<(), ExportError> {
     let extension = file_io::lowercase_extension(&args.output);
     match (args.format, extension.as_deref()) {
@@ -197,14 +197,15 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
         }
         (ExportFormat::Log, _) => {
             let log = export_log(screen_scene(&app).run_view.run.get_or_replay())?;
-            // The first line describes the cluster, and `check-log` refuses a log with no more.
+            // The first line is the `cluster` event. `check-log` rejects a log with no other
+            // events.
             if log.lines().count() == 1 { Err(ExportError::NoEvents) } else { Ok(log) }
         }
     }
 }
 
-/// Returns the number of the step at which the sequence diagram of `positions` begins, and leaves
-/// `app` at the last position.
+/// Returns the number of the first step in the sequence diagram for `positions`. Without
+/// `--end-step`, that is step 1. Also moves `app` to the last of the positions.
 fn first_diagram_step(
     app: &mut App,
     args: &Args,
@@ -254,8 +255,9 @@ fn requested_positions(
     Ok(base_position + start..=base_position + end)
 }
 
-/// Renders a figure for each of `positions`. In an animation, some may be empty, such as that of a
-/// page with only text, or the votes before the first one.
+/// Renders a figure for each of `positions`, and fails if all of them are empty. An animation may
+/// contain some empty figures, for example for a page with only text, or for the vote grid before
+/// the first vote.
 fn render_positions(
     app: &mut App,
     args: &Args,
@@ -281,7 +283,8 @@ fn render_view(
     display: DisplayOptions,
     first_diagram_step: u32,
 ) -> Result<Buffer, ExportError> {
-    // An animation keeps one size. Otherwise the processes would jump around from step to step.
+    // All figures of an animation have the same size, so that the processes don't jump around from
+    // step to step.
     let may_grow = args.size.is_none() && args.end_step.is_none();
     let (max_columns, _) = MAX_SCREEN_SIZE;
     let size = args.size.unwrap_or(widgets::STANDARD_SCREEN_SIZE);

@@ -22,7 +22,6 @@ pub(crate) fn file_formats_help() -> String {
         let heading = format!("{} {}", invariant.code(), invariant.name());
         (heading, invariant.meaning())
     });
-    // The fields that are in stable storage by default.
     let stable_fields = StableField::STORED_BY_DEFAULT.map(|field| format!("    {field}"));
     TEMPLATE
         .replace("{messages}", &format_two_columns(messages))

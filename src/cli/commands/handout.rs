@@ -1,6 +1,6 @@
 //! `paxoscope handout`: printable lessons and reference sheets.
 //!
-//! A lesson's page has one or more *frames*: what it shows between two key presses.
+//! A lesson is printed page by page, with a section for each [frame](LessonFrame).
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -104,8 +104,11 @@ fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
     Ok(render_lesson_html(&mut session, &frames, audience))
 }
 
-/// Returns `lesson` with no narration or marks for a step that a task inherits from a question or
-/// another task, because that step is their answer.
+/// Returns a copy of `lesson` in which a task doesn't reveal the answer to an earlier exercise.
+///
+/// A task without setup actions starts where an earlier page's run ended. If that page is a
+/// question or another task, its last step is the answer. The copy hides the narration and the
+/// highlighting of that step.
 fn without_inherited_answers(lesson: &Lesson) -> Lesson {
     let mut copy = lesson.clone();
     for (index, page) in copy.pages.iter_mut().enumerate() {
@@ -130,15 +133,18 @@ fn pseudocode_handout() -> String {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Audience {
-    /// Gets everything, including speaker notes and the number of key presses needed to reach each page.
+    /// The handout has everything, including the speaker notes and the number of key presses needed
+    /// to reach each page.
     Lecturer,
-    /// Gets no speaker notes. A page with a multiple-choice question or a task ends there.
+    /// The handout has no speaker notes, and omits the rest of a page after a multiple-choice
+    /// question or a task.
     Student,
 }
 
-/// What fits across a sheet of paper.
+/// The widest diagram that fits on a sheet of paper.
 const MAX_DIAGRAM_COLUMNS: u16 = 80;
-/// About eight sheets of paper. A longer diagram loses its first steps.
+/// The maximum height of a sequence diagram, which is about eight sheets of paper. A longer diagram
+/// omits its first steps.
 const MAX_SEQUENCE_DIAGRAM_ROWS: u16 = 600;
 
 /// The start of every lesson's handout. It also identifies a file as a handout that may be replaced.
@@ -160,7 +166,7 @@ pre code { font: inherit; white-space: pre-wrap }
 section { break-inside: avoid }
 @media print { body { margin: 0 auto; font-size: 10pt } h2 { margin-top: 1.2em } pre { font-size: 8pt } }";
 
-/// Returns the whole lesson as an HTML document. `frames` are those of `session`.
+/// Returns the whole lesson as an HTML document. `frames` must be the frames of `session`.
 fn render_lesson_html(session: &mut Session, frames: &[LessonFrame], audience: Audience) -> String {
     let mut body = lesson_heading_html(&frames[0]);
     let mut first_frame_index = 0;
@@ -209,8 +215,8 @@ fn headings_and_notes_html(
     html
 }
 
-/// Returns the HTML for the frames at the indices `page`, omitting text and diagrams that repeat
-/// the previous frame.
+/// Returns the HTML for one page, whose frames are `frames[page]`. Text and diagrams that repeat
+/// the previous frame are omitted.
 fn page_html(
     session: &mut Session,
     frames: &[LessonFrame],
@@ -224,10 +230,12 @@ fn page_html(
     for index in page {
         let (frame, next) = (&frames[index], frames.get(index + 1));
         session.seek(index);
-        // A section is printed on one sheet, which keeps a heading, a text and a diagram together.
+        // The style sheet avoids page breaks inside a section, so a frame's heading, text and
+        // diagram are printed together.
         html += "<section>\n";
         html.extend(heading.take());
-        // The frame with an answer repeats the question, with which the previous text ends.
+        // Skip text that was just printed. For example, the frame that shows an answer repeats the
+        // question from the end of the previous frame.
         if !last_text.ends_with(&frame.text) {
             html += &markdown_to_html(&frame.text);
             last_text = &frame.text;
@@ -270,7 +278,8 @@ fn allowed_actions_html(task: &Task) -> String {
     )
 }
 
-/// Returns the hints of `task`, and the steps that lead to `solved`, the frame after it.
+/// Returns the hints and the solution of `task` as HTML. `solved` is the frame after the task,
+/// whose run contains the solution's steps.
 fn hints_and_solution_html(task: &Task, solved: &LessonFrame) -> String {
     let hints = task.hints.iter().map(|hint| markdown_to_html(&join_markdown("**Hint:**", hint)));
     let steps = task.describe_steps(&solved.run, &solved.view);
@@ -297,8 +306,9 @@ fn choice_list_html(frame: &LessonFrame) -> String {
     format!("<ol>\n{items}</ol>\n")
 }
 
-/// Draws the cluster or the sequence diagram, the grid of the acceptors' votes and the narration of
-/// `scene`, which shows `frame`, as text. A sequence diagram is left out if `next` extends it.
+/// Draws `scene`, which shows `frame`, as text. The result has up to three parts: the cluster or a
+/// sequence diagram, the grid of the acceptors' votes, and the narration. The sequence diagram is
+/// omitted if the `next` frame shows a longer version of it.
 fn diagram_text(scene: &Scene<'_>, frame: &LessonFrame, next: Option<&LessonFrame>) -> String {
     let display = DisplayOptions::default();
     let main_figure = if !shows_only_sequence_diagram(frame) {
@@ -323,8 +333,9 @@ fn shows_only_sequence_diagram(frame: &LessonFrame) -> bool {
     frame.panels == [PagePanel::Sequence]
 }
 
-/// Returns `true` if the sequence diagram of `next` has all the steps of that of `frame`. A
-/// question or a task is about its own diagram, so that never counts as extended.
+/// Returns `true` if the sequence diagram of `next` contains all the steps in the diagram of
+/// `frame`. Always returns `false` if `frame` is part of a question or a task, because an exercise
+/// needs its own diagram.
 fn is_sequence_diagram_extended(frame: &LessonFrame, next: &LessonFrame) -> bool {
     let processes = || frame.run.world().cluster().processes();
     matches!(frame.kind, FrameKind::Read)

@@ -1,8 +1,7 @@
 //! The interactive subcommands: `sandbox`, `slides` and `lesson`.
 //!
-//! The [`App`] does no I/O: it returns [`Effect`]s, and this module performs those that need files.
-//! A *poll* asks [`Storage`] whether saving works, and what other windows (Paxoscope processes)
-//! have saved.
+//! The [`App`] does no I/O. It returns [`Effect`]s instead, and this module performs the effects
+//! that need the file system, mostly through [`Storage`].
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -26,7 +25,9 @@ use crate::lesson::format::{Lesson, is_lesson_source};
 use crate::tui::app::{App, ContentLibrary, Effect, EffectOutcome, Session};
 
 /// Runs the app until the user quits. Without a `session`, it starts on the home screen.
-/// `load_error` is about a file. It has been printed already, but the full screen would hide it.
+///
+/// `load_error` says that a file failed to load. The caller has already printed the error, but the
+/// full-screen interface hides that output, so `load_error` is also shown as a notice there.
 pub(crate) fn run_app(
     library: ContentLibrary,
     session: Option<Session>,
@@ -69,8 +70,9 @@ pub(crate) fn run_app(
     Ok(exit_code)
 }
 
-/// Prints the student's result in a lesson that was opened from a file outside the data directory,
-/// such as a homework. [`list_lessons`] can't, because it knows nothing of that file.
+/// Prints the student's results for lessons that were opened from files outside the data directory,
+/// such as a homework assignment. [`list_lessons`] can't show these results, because it doesn't
+/// know about those files.
 fn print_results_of_unlisted_lessons(library: &ContentLibrary) -> Result<(), CliError> {
     let listed = storage::user_lesson_files();
     let is_listed = |file: &str| listed.iter().any(|path| file_io::display_path(path) == file);
@@ -78,8 +80,8 @@ fn print_results_of_unlisted_lessons(library: &ContentLibrary) -> Result<(), Cli
     output::print(&unlisted.filter_map(|lesson| result_to_hand_in(library, lesson)).join(""))
 }
 
-/// Returns a blank line and the student's result, if `lesson` has exercises and they have reached
-/// its end.
+/// Returns the student's result in `lesson`, preceded by a blank line. Returns `None` if the lesson
+/// has no exercises, or if the student hasn't reached its end.
 fn result_to_hand_in(library: &ContentLibrary, lesson: &Lesson) -> Option<String> {
     let progress = library.lesson_progress(lesson)?;
     let has_result = progress.has_reached_end && lesson.exercises().next().is_some();
@@ -98,8 +100,9 @@ struct EffectRunner {
 }
 
 impl EffectRunner {
-    /// Bypasses the event loop's queue. A poll that is ahead in that queue could replace the
-    /// unsaved work with another window's version.
+    /// Performs `save_effects` at once, instead of adding them to the event loop's queue. A
+    /// `PollFiles` that is already in the queue would run first, and could replace the unsaved work
+    /// with another window's version.
     fn perform_saves_now(&mut self, app: &mut App, save_effects: Vec<Effect>) {
         for save in save_effects {
             self.perform(app, save);
@@ -133,7 +136,7 @@ impl EffectRunner {
                 let outcome = save_run_as(&app.settings().working_dir, path, contents, may_replace);
                 self.report(app, outcome);
             }
-            // A suspended process may be killed without warning.
+            // Write everything now, because a suspended process may be killed without warning.
             Effect::Suspend => _ = self.storage.flush(),
             Effect::RequestQuit => match self.storage.flush() {
                 Ok(()) => return vec![Effect::Quit],
@@ -155,7 +158,8 @@ impl EffectRunner {
     }
 }
 
-/// Returns the outcome of an `attempt`, such as "delete this run", that has failed or timed out.
+/// Returns the outcome for an operation that failed or timed out. `attempt` describes the
+/// operation, as in "delete this run".
 fn failure_to(attempt: &str, error: &io::Error) -> EffectOutcome {
     if error.kind() == io::ErrorKind::TimedOut {
         return EffectOutcome::Failed(format!("Still trying to {attempt}: {error}."));
@@ -170,8 +174,8 @@ fn save_run_as(working_dir: &Path, name: String, text: String, may_replace: bool
         _ => working_dir.join(&name),
     };
     let shown_path = file_io::display_path(&path);
-    // The storage thread may be stuck on the data directory's disk. A separate thread lets the user
-    // still save to another disk.
+    // Write on a new thread, because the storage thread may be blocked on the data directory's
+    // disk. The user can then still save the run to another disk.
     let (sender, reply) = mpsc::channel();
     let write = move || sender.send(write_run_file(name, &path, &text, may_replace));
     let thread = thread::Builder::new().spawn(write);

@@ -17,7 +17,8 @@ use crate::tui::app::{DEFAULT_RUN_TITLE, Session};
 
 /// The name of a lesson that is written to standard output.
 const DEFAULT_NAME: &str = "my-lesson";
-/// Keeps a lesson's id short, because users type it.
+/// How many characters of the file name go into a lesson's id. Users type the id, so it should be
+/// short.
 const MAX_FILE_NAME_CHARS_IN_ID: usize = 20;
 
 #[derive(clap::Args, Debug)]
@@ -56,7 +57,8 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Returns an id that no other lesson has: the words of `name`, and a random number.
+/// Returns a new lesson id, which consists of the words of `name` and a random suffix that makes it
+/// unique.
 fn new_lesson_id(name: &str) -> String {
     let name: String = name.to_lowercase().chars().take(MAX_FILE_NAME_CHARS_IN_ID).collect();
     let words = name
@@ -67,10 +69,10 @@ fn new_lesson_id(name: &str) -> String {
     format!("{prefix}-{:06x}", storage::random_number() & 0xff_ffff)
 }
 
-/// Returns the source of `lesson`, with `id` in place of its own.
+/// Returns the source text of `lesson`, with its id replaced by `id`.
 fn copy_with_id(lesson: &Lesson, id: &str) -> String {
     let source = lesson.source();
-    // A title or a comment may quote the id too, so the search starts at the field.
+    // Start the search at the `id` field, because a title or a comment may also contain the old id.
     let field = FieldPath::ROOT.join_field("id").position_in(source);
     let offset = field.map_or(0, |position| position.byte_offset_in(source));
     let (before, rest) = source.split_at(offset);

@@ -1,7 +1,7 @@
 //! `paxoscope simulate`: runs a cluster in virtual time, and prints its throughput and latency.
 //!
-//! A scenario file may have a *timetable*. Each of its lines gives a time, and the actions to take
-//! or the settings to change at that time. Between the lines, the cluster runs by itself.
+//! A scenario file may have a timetable, which is a list of [`TimedLine`]s. Between the times of
+//! those lines, the virtual clock picks the steps.
 
 use std::io::{self, IsTerminal, Write};
 use std::ops::Range;
@@ -100,7 +100,8 @@ fn parse_seconds(text: &str) -> Result<Duration, String> {
     }
 }
 
-/// Unlike `as_secs_f64`, this gives a number that prints as 5.238 and not as 5.2379999999999995.
+/// Converts `time` to seconds, with millisecond precision. `as_secs_f64` could return a number that
+/// prints as 5.2379999999999995 instead of 5.238.
 fn seconds(time: Duration) -> f64 {
     time.as_millis() as f64 / 1_000.0
 }
@@ -136,7 +137,8 @@ impl TimingArgs {
 }
 
 impl Args {
-    /// Returns the clock that continues `run`: its own if it is timed, or else a new one.
+    /// Returns the clock with which to continue `run`. A timed run keeps its own clock, and any
+    /// other run gets a new clock with the settings from the flags.
     fn clock_for(&self, run: &RunTree) -> Result<Clock, String> {
         let Some(clock) = run.clock() else {
             let settings = TimingSettings::default().with(&self.timing.settings());
@@ -176,15 +178,17 @@ impl Args {
             }
             scenario.options.window = window;
         }
-        // Of two values for one setting, the later one counts.
+        // Append the flags to the settings at time 0. They override the file's settings, because
+        // the last value for a setting takes effect.
         for line in scenario.timetable.iter_mut().filter(|line| line.time.is_zero()) {
             line.settings.extend(self.timing.settings());
         }
         Ok((scenario, file))
     }
 
-    /// Cuts `timetable` off at the end of the run, and adds an empty line at that time so that the
-    /// clock runs until then. The file's other actions have taken until `now`.
+    /// Drops the lines of `timetable` that come after the end of the simulation, and adds an empty
+    /// line at the end time so that the clock runs until then. `now` is the virtual time that the
+    /// run has reached by replaying the file's `actions`.
     fn lines_to_play(&self, mut timetable: Vec<TimedLine>, now: Duration) -> Vec<TimedLine> {
         let times = timetable.iter().map(|line| line.time).chain([now]);
         let last_time = times.max().filter(|time| !time.is_zero());
@@ -221,7 +225,8 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     } else {
         summary.format_table()
     };
-    // With `--save -`, the report would make the run on standard output unreadable.
+    // With `--save -`, the run goes to standard output. Print the report to standard error instead,
+    // so that the output is a valid run file.
     if args.save.as_deref().is_some_and(file_io::is_stdio) {
         output::print_to_stderr(report.trim_end());
     } else {
@@ -236,8 +241,9 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Returns the summary, and the run for `--save`. A [`Simulation`] keeps no history, so with
-/// `--save` the timetable is also played on the run, which records each step.
+/// Runs the simulation, and returns its summary and the run for `--save`. A [`Simulation`] keeps no
+/// history, so with `--save` the timetable is also played on a [`RunTree`], which records each
+/// step.
 fn simulate(args: &Args) -> Result<(SimulationSummary, RunTree), CliError> {
     let (mut scenario, file) = args.scenario()?;
     let timetable = std::mem::take(&mut scenario.timetable);
@@ -260,13 +266,13 @@ fn simulate(args: &Args) -> Result<(SimulationSummary, RunTree), CliError> {
     Ok((SimulationSummary::new(&simulation, &lines), run))
 }
 
-/// Shows on standard error how far the simulation has come, ignoring write errors. A quick
-/// simulation shows nothing. On a terminal, each update replaces the previous one, and the last is
-/// erased.
+/// Shows the simulation's progress on standard error, ignoring write errors. Nothing is shown if
+/// the simulation finishes quickly. On a terminal, each update overwrites the previous one, and the
+/// line is erased at the end.
 struct ProgressLine {
     steps: u64,
     next_update: Instant,
-    /// The number of columns that the updates have written on a terminal.
+    /// The width of the last update on a terminal, which is the number of columns to erase.
     width: usize,
 }
 
@@ -328,7 +334,8 @@ fn play_timetable(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), Fi
 struct SimulationSummary {
     #[serde(flatten)]
     whole_run: IntervalMeasurements,
-    /// Each interval between lines of the timetable. Empty if the whole run is one interval.
+    /// The measurements for each interval between two lines of the timetable. Empty if the whole
+    /// run is a single interval.
     parts: Vec<IntervalMeasurements>,
     steps: u64,
     invariants_hold: bool,

@@ -1,7 +1,7 @@
 //! `paxoscope slides --notes`: speaker notes in a second window.
 //!
-//! The main window writes the notes of its page to a file, and the notes window shows that file. A
-//! page has one or more *frames*: what it shows between two key presses.
+//! The main window writes the notes for its current [frame](LessonFrame) to a file. The notes
+//! window rereads that file periodically and displays it.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -40,7 +40,8 @@ pub(super) fn run() -> Result<ExitCode, CliError> {
 
 fn follow_main_window(mut terminal: DefaultTerminal) -> io::Result<()> {
     let mut input = terminal::InputReader::default();
-    // The notes that were showing when a key arrived that was meant for the main window.
+    // The notes that were on screen when the user pressed a key here that was meant for the main
+    // window. `STRAY_KEY_ADVICE` is shown until the notes change.
     let mut notes_at_stray_key = None;
     loop {
         let notes = notes_file().and_then(|path| fs::read_to_string(path).ok());
@@ -52,7 +53,7 @@ fn follow_main_window(mut terminal: DefaultTerminal) -> io::Result<()> {
         terminal.draw(|screen| screen.render_widget(paragraph, screen.area()))?;
         match input.poll_key(POLL_INTERVAL)? {
             Some(Key::Char('q') | Key::Ctrl('c')) => return Ok(()),
-            // This includes Esc, which a clicker sends to end a slide show.
+            // Esc doesn't quit either, because a presentation clicker sends it to end a slide show.
             Some(_) => notes_at_stray_key = Some(notes),
             None => {}
         }
@@ -72,7 +73,8 @@ fn rows_that_fit(text: &str, size: Size) -> Vec<String> {
 /// Writes the notes file from the main window.
 pub(super) struct NotesPublisher {
     last_published: Option<String>,
-    /// Another thread writes the file, so that turning a page never waits for the disk.
+    /// Sends the notes to the thread that writes the file, so that turning a page never waits for
+    /// the disk.
     writer: Sender<String>,
 }
 
@@ -113,9 +115,11 @@ fn notes_file() -> Option<PathBuf> {
     Some(storage::data_dir()?.join("notes.txt"))
 }
 
-/// Returns the page's title, the text on screen, the notes, the correct answer or the hints and
-/// the author's solution, and what the next click shows. `covering` is the session that is on screen
-/// instead of the page, if any.
+/// Returns the text of the notes window for the current frame. It has the page's title and text,
+/// the speaker notes, the answer to any exercise, and a preview of the next click.
+///
+/// `covering` is the [session](Session) that is open on top of the lesson, if any. In that case,
+/// the text says how to return to the lesson, and has no preview.
 fn notes_text(guide: &Guide, covering: Option<&Session>) -> String {
     let frame = guide.frame();
     let (page, pages) = (frame.page_spec(), &frame.lesson.pages);
@@ -145,15 +149,15 @@ fn notes_text(guide: &Guide, covering: Option<&Session>) -> String {
     parts.join("\n\n")
 }
 
-/// Says how to get back from `session`. Each step changes this text, and so ends
-/// [`STRAY_KEY_ADVICE`].
+/// Tells the lecturer how to return from `session` to the lesson. The text includes the step
+/// number, so that each step changes the notes and thereby dismisses [`STRAY_KEY_ADVICE`].
 fn describe_covering_session(session: &Session) -> String {
     let name = if session.guide().is_some() { "An FAQ entry" } else { "An experiment" };
     let step = session.run().step_number();
     format!("{name} is open, at step {step}. Press q in its window to return.")
 }
 
-/// Says what a click on `frame` shows, given the `next` frame.
+/// Describes what the next click will show, when the lesson advances from `frame` to `next`.
 fn describe_next_frame(frame: &LessonFrame, next: &LessonFrame) -> String {
     match next.kind {
         FrameKind::StudentResult => "the result".to_owned(),
