@@ -1,7 +1,8 @@
 //! Checks the acceptors' events in a student's event log, and tracks which commands are chosen.
 //!
-//! A *vote* accepts a p2a. A *promise* is a p1b: it adopts a ballot, and *reports* the acceptor's
-//! earlier votes. For a decided slot, a promise may report the chosen command instead.
+//! An acceptor *votes* when it accepts a p2a. It *promises* when it sends a p1b that adopts a
+//! ballot, and that promise *reports* the acceptor's earlier votes. For a decided slot, a promise
+//! may report the chosen command instead of a vote.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -60,8 +61,9 @@ impl AcceptorRecord {
 
     /// Returns the acceptor's highest vote in `slot` at the time that it promised `ballot`.
     ///
-    /// Unless the promise lists the slot under `chosen`, this is the vote that it reported: the
-    /// promise was checked against `votes`, and the acceptor can't have voted below `ballot` since.
+    /// This is the vote that the promise reported, unless the promise lists the slot under `chosen`
+    /// or starts at a later slot. The promise was checked against `votes` when it was logged, and
+    /// the acceptor can't have voted below `ballot` since then.
     pub(super) fn highest_vote_below_ballot(
         &self,
         ballot: LogBallot,
@@ -102,7 +104,8 @@ impl AcceptorRecord {
             return Ok(false);
         }
         let vote = Vote { ballot, command: Arc::clone(&event.command), line: line.clone() };
-        // Most slots get only one vote, but an empty `Vec` would grow to a capacity of four.
+        // Reserve room for one vote, which is all that most slots get. Pushing to an empty `Vec`
+        // would allocate room for four.
         self.votes.entry(slot).or_insert_with(|| Vec::with_capacity(1)).push(vote);
         Ok(true)
     }
@@ -228,16 +231,17 @@ impl AcceptorRecord {
     }
 }
 
-/// The chosen command of each slot. The rules for acceptors and leaders ensure there is only one.
+/// The command that is chosen for each slot. The rules for acceptors and leaders ensure that a slot
+/// has at most one.
 #[derive(Default)]
 pub(super) struct ChosenCommands {
     /// Each slot's command, and the line of the vote that completed its quorum.
     by_slot: BTreeMap<LogSlot, (Arc<str>, LogLine)>,
     /// The lowest slot in which each command other than the no-op is chosen.
     lowest_slot: BTreeMap<Arc<str>, LogSlot>,
-    /// The slots that a replica may skip: those with a no-op, or with a duplicate of an earlier
-    /// command. Maps the start of each maximal range to its exclusive end, so that skipping a long
-    /// range takes one lookup.
+    /// The slots that a replica may skip, because they hold a no-op or a duplicate of an earlier
+    /// command. Adjacent slots are merged into ranges, so that skipping many slots takes one
+    /// lookup. The key is a range's start, and the value is its exclusive end.
     skippable_ranges: BTreeMap<LogSlot, LogSlot>,
 }
 
@@ -281,7 +285,8 @@ impl ChosenCommands {
         }
     }
 
-    /// Adds to `error` what is chosen for `slot`.
+    /// Adds evidence to `error` that shows which command is chosen for `slot`, or a note if none
+    /// is.
     pub(super) fn add_evidence_to_error(&self, slot: LogSlot, error: LogError) -> LogError {
         let Some((command, vote_line)) = self.by_slot.get(&slot) else {
             return error.with_note(

@@ -112,7 +112,8 @@ impl Checker {
         Ok(())
     }
 
-    /// If two leaders propose in `ballot`, either may be the wrong one, so the error names both.
+    /// Checks that `node` is the only leader that proposes in `ballot`. The error names both
+    /// leaders, because either one may be at fault.
     fn check_and_record_ballot_owner(
         &mut self,
         node: &str,
@@ -206,7 +207,7 @@ fn unproposed_vote_error(
     }
 }
 
-/// Counts for a log in which no event breaks a rule. `Display` prints them on one line.
+/// The event counts of a log in which no event breaks a rule. `Display` prints them on one line.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LogSummary {
     /// Number of events after `cluster`.

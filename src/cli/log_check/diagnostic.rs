@@ -97,8 +97,9 @@ impl LogDiagnostic {
         let mut annotations = Vec::new();
         for (excerpt, kind) in evidence.chain([(offending, AnnotationKind::Primary)]) {
             match excerpt.line_number.saturating_sub(next_line) {
-                // Skipped lines are passed as blank lines, which the renderer folds away. But it
-                // prints a single one, as if that line of the student's log were blank.
+                // Fill a gap with blank lines, which the renderer hides. It doesn't hide a gap of
+                // one line, though, so write `...` there. Otherwise that line of the student's log
+                // would appear to be blank.
                 1 => source.push_str("...\n"),
                 gap => source.push_str(&"\n".repeat(gap)),
             }
@@ -164,7 +165,8 @@ fn escape_and_shorten(text: &str, max_chars: usize) -> String {
     format!("{head}…{tail}")
 }
 
-/// A safety rule of Paxos, stated over logged events. See [`statement`](Self::statement).
+/// A safety rule of Paxos, expressed in terms of logged events. [`statement`](Self::statement)
+/// returns the text of each rule.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::VariantArray)]
 #[allow(missing_docs)]
 pub enum LogRule {
@@ -301,7 +303,8 @@ impl LogRule {
         }
     }
 
-    /// Returns `true` if a correct Paxos that runs phase 1 for each slot can break the rule.
+    /// Returns `true` if the rule assumes that one promise covers every slot. A correct
+    /// implementation that runs phase 1 separately for each slot can break such a rule.
     const fn assumes_promise_covers_every_slot(self) -> bool {
         matches!(
             self,
@@ -379,7 +382,8 @@ impl LogError {
         self.map_diagnostic(|diagnostic| diagnostic.offending = Some(Excerpt::new(span, None)))
     }
 
-    /// Quotes an earlier line.
+    /// Quotes the earlier line that contains `span`, and labels the span. Does nothing if that line
+    /// is already quoted, or if [`MAX_EVIDENCE_LINES`] lines are.
     pub(super) fn with_evidence(self, span: Span<'_>, label: impl AsRef<str>) -> Self {
         self.map_diagnostic(|LogDiagnostic { evidence, .. }| {
             let is_quoted = evidence.iter().any(|excerpt| excerpt.line_number == span.line.number);

@@ -72,10 +72,14 @@ pub enum LogEvent {
     Resume { node: String, slot: LogSlot },
 }
 
-/// The fields of a `promise` event. In a slot that the acceptor knows to be decided, it may report
-/// the `chosen` command instead of its vote. An acceptor that has discarded old slots sets
-/// `from_slot`: below that slot, the promise reports no votes, and counts toward a quorum only for
-/// a command that is already chosen.
+/// The fields of a `promise` event.
+///
+/// `accepted` reports the acceptor's votes. If the acceptor knows that a slot is decided, it may
+/// list the command under `chosen` instead.
+///
+/// An acceptor that has discarded old slots sets `from_slot`. The promise reports no votes for
+/// lower slots. In those slots, it counts toward a quorum only if the proposed command is already
+/// chosen.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[allow(missing_docs)]
@@ -156,7 +160,7 @@ impl EventKind {
 /// A line that is kept so that a later diagnostic can quote it. Cloning is cheap.
 #[derive(Clone, Debug)]
 pub(super) struct LogLine {
-    /// Counted from 1, including skipped lines.
+    /// The line number, starting at 1. Skipped lines are counted too.
     pub(super) number: usize,
     pub(super) text: Rc<str>,
 }

@@ -86,8 +86,8 @@ fn replica_restart_events(step: &Step) -> Vec<LogEvent> {
 fn event_for_handler_branch(process: ProcessId, branch: &HandlerBranch) -> Option<LogEvent> {
     let node = process.to_string();
     Some(match branch {
-        // The p2b doesn't reliably show the vote: with an injected bug, an acceptor may accept a
-        // pvalue but reply with another ballot.
+        // Log the vote from the handler's branch rather than from the p2b. With an injected bug, an
+        // acceptor may accept a pvalue but reply with another ballot.
         HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue }) => {
             LogEvent::Vote(pvalue_event(node, pvalue))
         }

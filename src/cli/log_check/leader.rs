@@ -81,9 +81,9 @@ impl QuorumCheck<'_> {
         self.check_highest_reported_command(proposal, &usable_reports, line)
     }
 
-    /// Checks that some quorum of `reports` allows the proposal: either the quorum has no votes, or
-    /// its highest vote is for the proposed command. Any quorum will do, because the log doesn't
-    /// say which promises reached the leader.
+    /// Checks that some quorum of `reports` allows the proposal: either the quorum reported no
+    /// votes, or its highest vote is for the proposed command. Any quorum is accepted, because the
+    /// log doesn't say which promises reached the leader.
     fn check_highest_reported_command(
         &self,
         proposal: &PValueEvent,

@@ -50,16 +50,20 @@ use parse::LogReader;
 ///
 /// # Errors
 ///
-/// Returns the first violation, the first line that is not in the log format, or the I/O error that
-/// interrupted reading. Nothing after that point is read. If an earlier line looks like an event
-/// but doesn't start with `{`, for example because of a timestamp, that line is the error instead.
+/// Returns an error for the first violation, for the first line that is not in the log format, or
+/// if reading fails. Nothing after that point is read.
+///
+/// Lines that don't start with `{` are skipped. If a skipped line looks like an event, for example
+/// an event with a timestamp in front, the error is about that line. It takes precedence over any
+/// other result.
 pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     let mut reader = LogReader::new(input);
     let outcome = check_events(&mut reader);
     let Some(skipped) = reader.first_skipped_event() else {
         return outcome;
     };
-    // A skipped event can hide a violation, or make a later, correct event look like one.
+    // Discard the outcome, because a skipped event can hide a violation, or make a later, correct
+    // event look like a violation.
     let problem = format!(
         "line {} looks like an event, but was skipped because it doesn't start with `{{`",
         skipped.number

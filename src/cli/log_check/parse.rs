@@ -71,8 +71,9 @@ impl<R: BufRead> LogReader<R> {
     }
 }
 
-/// Returns `true` if `text` has a field named `event`, in JSON or in whatever notation a logging
-/// library has turned it into: `INFO {'event': 'vote'`, `msg="{\"event\":` or `event=vote`.
+/// Returns `true` if `text` appears to have a field named `event`. Besides JSON, this recognizes
+/// the notations of logging libraries, such as `INFO {'event': 'vote'`, `msg="{\"event\":` and
+/// `event=vote`.
 fn looks_like_event(text: &str) -> bool {
     let bare = text.replace(['"', '\'', '\\', ' ', '\t'], "");
     let is_kind =
@@ -90,8 +91,8 @@ fn utf16_error(line_number: usize) -> LogError {
 
 fn unparsable_line_error(line: &LogLine, error: &serde_json::Error) -> LogError {
     let kind = line.field_span("event").parse_json().unwrap_or(EventKind::Vote);
-    // Serde stops at the first problem, so a wrong field or type (a "data" error) can hide a syntax
-    // error further on.
+    // Check the JSON syntax separately. Serde stops at the first problem, so a wrong field or type
+    // (a "data" error) can hide a syntax error later in the line.
     let explanation = match serde_json::from_str::<IgnoredAny>(&line.text) {
         Err(syntax_error) => invalid_json_error(line, &syntax_error),
         Ok(_) if !error.is_data() => invalid_json_error(line, error),
@@ -150,7 +151,8 @@ fn expected_type_if_mismatched(name: &str, value: Span<'_>) -> Option<&'static s
     (!is_valid).then_some(expected)
 }
 
-/// Drops serde's position, which counts lines from the start of the event, not of the log.
+/// Returns the message of `error` without serde's line and column. Serde counts lines from the
+/// start of the event rather than from the start of the log.
 fn message_without_position(error: &serde_json::Error) -> String {
     let position = format!(" at line {} column {}", error.line(), error.column());
     error.to_string().trim_end_matches(&position).to_owned()

@@ -12,7 +12,8 @@ use super::event::{LogLine, LogSlot, SlotEvent};
 /// Tracks the slot that each replica is to apply next.
 pub(super) struct ReplicaChecker {
     first_slot: LogSlot,
-    /// As of the last `resume` event. The next `resume` need not check the slots below it again.
+    /// The first slot without a chosen command, as of the last `resume` event. It is stored so that
+    /// the next `resume` doesn't have to check the lower slots again.
     first_unchosen_slot: LogSlot,
     next_slot_by_replica: BTreeMap<String, NextSlot>,
 }
