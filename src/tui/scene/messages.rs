@@ -198,9 +198,9 @@ fn prominence(
 
 /// Folds the less relevant messages at each acceptor that has a crowd.
 ///
-/// The messages at an acceptor are a crowd if one of them is not [in focus](phase_in_focus), or if
-/// there is a focus and they include both a request and a reply. If `has_too_many_messages` is set,
-/// the messages at every acceptor are a crowd.
+/// If `has_too_many_messages` is set, the messages at every acceptor are a crowd. Otherwise there
+/// are crowds only while a ballot and phase are [in focus](phase_in_focus). An acceptor then has a
+/// crowd if one of its messages is not in focus, or if it has both a request and a reply.
 ///
 /// *Narrated* messages never fold. They are the messages that the last step sent and, usually, the
 /// next message. The next message doesn't count as narrated if [`has_milestone_caused_broadcast`]

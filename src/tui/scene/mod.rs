@@ -128,7 +128,7 @@ pub enum TextPlacement {
 pub enum NarrationStyle {
     /// Each line starts with a prefix such as "Last:" or "Next:". At least two rows are reserved.
     Labeled,
-    /// The lines have no prefix. At least one row is reserved.
+    /// The lines have no prefix. One row is normally reserved, even if there are no lines.
     Sentences,
     /// Like `Sentences`, but without the last step, which the slide's text already describes.
     /// Screen readers still get that step.

@@ -12,10 +12,10 @@
 //! ```
 //!
 //! - A *box* shows the name and the variables of one process.
-//! - A *label* is the text of a message. It is drawn beside the box of the message's
+//! - A *label* is the text of a message. It is normally drawn beside the box of the message's
 //!   [anchor](crate::engine::timeline::anchor_in_flight), and may start with the
 //!   [digit](crate::engine::timeline::Digits) that delivers the message.
-//! - A *tag* is a short note at the end of a label, such as "next" or "delivered".
+//! - A *tag* is a word or two at the end of a label, such as "next" or "delivered".
 //! - A *dot* is drawn instead of a label that doesn't fit or that would distract.
 //! - A *wire* is a line from a message's sender to its receiver. It is drawn only if there is room.
 //! - The *subject* is the message that the picture is about. It is usually the message that the
@@ -268,7 +268,7 @@ pub struct MessageView<'a> {
 /// How a rejection is marked. `Display` gives the note that follows the message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rejection {
-    /// The reply rejects this ballot, and carries a higher ballot that will preempt the leader. It
+    /// The reply rejects this ballot, and carries a higher ballot that can preempt the leader. It
     /// is drawn in red.
     Awaited(Ballot),
     /// The reply rejects this ballot but carries a lower one, because the acceptor has missed or
@@ -362,6 +362,9 @@ impl MessageState {
     }
 
     /// Returns the sender and the receiver of `envelope`, with the anchor first.
+    ///
+    /// Unlike [`anchor_in_flight`], this takes the state into account. A delivered message is
+    /// anchored at its receiver, and a message whose link is cut is anchored at its sender.
     pub fn anchor_and_other_end(self, envelope: &Envelope) -> [ProcessId; 2] {
         let Envelope { from, to, .. } = *envelope;
         let anchor = match self {
@@ -431,7 +434,8 @@ pub enum Prominence {
     /// message, but the next message's label still has priority for room.
     MilestoneSubject,
     /// The last step delivered it, and that step is either scripted or a milestone, such as a
-    /// decision. Its label has priority over the labels of waiting messages.
+    /// decision. Its label has priority over the labels of ordinary waiting messages, unless there
+    /// is only one row for labels.
     ImportantDelivery,
     /// The user chose it by hand and has just delivered it. Other labels move to make room for its
     /// label, unless one of them would become a dot.

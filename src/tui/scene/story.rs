@@ -175,8 +175,8 @@ impl<'a> Story<'a> {
     ///
     /// A rejection that has just been delivered has priority, unless it came too late to matter.
     /// Otherwise, a task or free play highlights the next message, except that free play highlights
-    /// the subject at a [`Milestone`]. A page highlights the subject if it is in flight, then a new
-    /// broadcast, and otherwise the next message.
+    /// the subject at a [`Milestone`]. A page highlights the first of these that it has: a subject
+    /// that is in flight, a new broadcast, or the next message.
     pub(super) fn highlight(&self, run: &RunTree) -> Highlight {
         let is_awaited_rejection = |reply| {
             let rejection = run.last_step().and_then(|step| Rejection::in_step(step, reply));

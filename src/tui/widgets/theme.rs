@@ -78,8 +78,8 @@ struct LeaderColors {
     message_fill: u8,
 }
 
-/// The colors of the leaders. Blue and orange come first, because people with any kind of color
-/// blindness can tell them apart.
+/// The colors of the leaders. Blue and orange come first, because people with the common kinds of
+/// color blindness can tell them apart.
 #[rustfmt::skip]
 const LEADER_COLORS: [LeaderColors; 5] = [
     LeaderColors { text: 33,  fill: 26,  text_on_fill: WHITE, message_fill: 117 },

@@ -40,8 +40,8 @@ pub(super) struct Contents<'a> {
     labels: Vec<WantedLabel<'a>>,
     /// The width reserved for the delivered label, or `None` if that label isn't drawn.
     delivered_width: Option<u16>,
-    /// The trees to draw, each with a stroke. A message of the tree gets a wire if its own stroke
-    /// is at least as prominent as that one.
+    /// The trees to draw, each with a [`Stroke`] that limits its wires. A message of the tree gets
+    /// a wire only if it has that stroke or an earlier variant.
     trees: IndexMap<TreeId, Stroke>,
 }
 

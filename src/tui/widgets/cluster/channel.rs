@@ -65,8 +65,8 @@ pub(super) enum TreeKind {
     /// Messages to the hub. Each wire has its own port and arrowhead, so that the user can count
     /// the replies, unless the plan [merges fans](Plan::merges_fans).
     Replies,
-    /// Messages from the hub. Their wires share a fan if their receivers' boxes are neighbors, and
-    /// no other tree of the same hub has a foot between them.
+    /// Messages from the hub. Their wires normally share a fan if their receivers' boxes are
+    /// neighbors, and no other tree of the same hub has a foot between them.
     Requests,
     /// Requests that the hub has just sent. They always form one fan, even if it crosses another
     /// tree.

@@ -94,8 +94,7 @@ enum Claim<'a> {
     Label(WantedLabel<'a>),
     /// At least this many cells for the label of the delivered message.
     DeliveredLabel(u16),
-    /// A wire for each labeled message of the tree whose stroke is this one or a more prominent
-    /// one.
+    /// A wire for each labeled message of the tree that has this [`Stroke`] or an earlier variant.
     Wires(TreeId, Stroke),
     /// Some labels of a tree together with their wires.
     Broadcast(TreeId, Vec<WantedLabel<'a>>),
@@ -169,8 +168,11 @@ fn wanted_labels<'a>(lane: &Lane<'a>) -> Vec<WantedLabel<'a>> {
 }
 
 /// Returns a claim for the broadcast that a leader has just sent: one label and one wire for each
-/// acceptor. Returns `None` if the user is reading a page or picking messages, because labels then
-/// matter more than wires.
+/// acceptor.
+///
+/// Returns `None` if there is no such broadcast, or if the lane has too few rows. Also returns
+/// `None` if the user is reading a page or picking messages, because labels then matter more than
+/// wires.
 fn broadcast_ahead_of_other_labels<'a>(
     lane: &Lane<'a>,
     labels: &[WantedLabel<'a>],
@@ -187,7 +189,7 @@ fn broadcast_ahead_of_other_labels<'a>(
 /// Returns the claims for the wires of each tree that has a label in `arrangement`, the most
 /// important tree first.
 ///
-/// A tree makes one claim per stroke, starting with the most prominent. That way, its trail or its
+/// A tree makes one claim per stroke, in the order dashed, heavy, thin. That way, its trail or its
 /// heavy wires can be drawn even if the whole tree doesn't fit.
 fn wire_claims<'a>(arrangement: &Arrangement<'a>) -> Vec<(WireRank, Vec<Claim<'a>>)> {
     let labeled =

@@ -21,7 +21,7 @@ use super::measure::needed_rows_in_figure;
 use super::node::MIN_PADDED_BOX_WIDTH;
 use crate::tui::scene::picture::ClusterPicture;
 
-/// The minimum width of a figure, in cells.
+/// The narrowest width at which a figure is laid out, unless the caller's maximum is smaller.
 const MIN_WIDTH: u16 = 80;
 /// The number of empty cells after a label, which separate it from its neighbor.
 const LABEL_GAP: u16 = 2;
