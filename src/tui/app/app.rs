@@ -758,7 +758,7 @@ impl App {
         &self.settings
     }
 
-    /// Returns whether the user has a keyboard or a touch screen.
+    /// Returns the input device, which decides whether texts name keys or a phone's buttons.
     pub const fn input_device(&self) -> InputDevice {
         self.input_device
     }

@@ -4,8 +4,8 @@
 //! There is at most one notice at a time, and it stays on screen until the next key press or click.
 //! If it doesn't fit, ↑ and ↓ scroll it instead of clearing it.
 //!
-//! The text of a notice is drawn with the status lines below the cluster. If the notice also has a
-//! vote grid, that grid is shown in a popup.
+//! The text of a notice is drawn with the status lines below the cluster, or in the footer of an
+//! open menu. If the notice also has a vote grid, that grid is shown in a popup.
 
 use super::input::Key;
 use crate::engine::narration::VoteGrid;

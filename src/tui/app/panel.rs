@@ -26,7 +26,8 @@ pub enum PanelTab {
 /// The requested size of the panel.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum PanelSize {
-    /// Shown only in free play, and only if the drawing of the cluster leaves enough space.
+    /// Shown only in free play that is laid out like the sandbox, and only if the drawing of the
+    /// cluster leaves enough space.
     #[default]
     Automatic,
     /// Shown even if the processes then have to be listed in tables instead of drawn as boxes.

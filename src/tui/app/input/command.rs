@@ -135,8 +135,8 @@ pub enum Move {
     /// Act like [`Self::Step`], but don't wait for the answer to a question. This is Page Down,
     /// which a presenter's clicker sends.
     ClickerNext,
-    /// Go back one step, but keep that step for replaying even if it is a fault, which
-    /// [`Self::Back`] would undo. This is Page Up, which a presenter's clicker sends.
+    /// Go back one step in a run or lesson. Unlike [`Self::Back`], this doesn't undo a fault, so
+    /// the next step replays the fault. This is Page Up, which a presenter's clicker sends.
     ClickerBack,
     /// Go back one step, or undo a change such as a fault. In a menu, decrease a value.
     Back,

@@ -155,7 +155,7 @@ impl CommandLine {
         self.line_index = index;
     }
 
-    /// Returns the app command that the line stands for.
+    /// Converts the line to an app command.
     fn to_command(&self) -> Result<AppCommand, InputError> {
         match (&self.purpose, self.input.text().trim()) {
             (LinePurpose::Caption(_), text) => Ok(AppCommand::SetCaption(text.to_owned())),

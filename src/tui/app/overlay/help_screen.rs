@@ -7,7 +7,7 @@ use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::help::HelpPage;
 use crate::tui::app::input::{AppCommand, InputError, Key};
 
-/// The current page of the help. If the help was opened from a menu or prompt, this also keeps that
+/// The current page of the help. If the user pressed `?` in a menu or prompt, this also keeps that
 /// overlay, which reappears when the help closes.
 pub struct HelpScreen {
     page: HelpPage,

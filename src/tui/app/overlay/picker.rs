@@ -210,8 +210,8 @@ impl Picker {
         self.selected
     }
 
-    /// Returns `true` if the list fills the screen, and Page Up and Page Down scroll it instead of
-    /// closing it.
+    /// Returns `true` if the list fills the screen and is read page by page. Page Up and Page Down
+    /// then scroll the list, and close it only at either end.
     pub const fn is_paged(&self) -> bool {
         self.is_paged
     }

@@ -45,7 +45,8 @@ use selector::{MessageSelector, message_with_digit, neighbor_of_next_message};
 ///
 /// A *what-if* is a run that has been replayed from its start with a different cluster or different
 /// quorum sizes, because those settings can't change in the middle of a run. The what-if replaces
-/// the free play that it was made from.
+/// the free play that it was made from. A timed run can't be replayed, so its what-if is a new run
+/// with the new settings.
 pub struct Session {
     mode: Mode,
     selector: MessageSelector,

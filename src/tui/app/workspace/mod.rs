@@ -194,8 +194,8 @@ impl Workspace {
         let Some(original) = original else {
             return Ok(follow_up);
         };
-        // The run with the second leader has only the current branch. If the original has steps
-        // beyond the current run, continue in a new file, so that the old file keeps those steps.
+        // The run with the second leader has only the current branch. If the original has other
+        // branches or steps ahead, continue in a new file, so that the old file keeps those steps.
         let has_other_steps =
             original.run().step_count_in_all_branches() > original.run().step_number() as usize;
         let added = if was_free_play && has_other_steps {

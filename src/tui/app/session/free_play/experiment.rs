@@ -132,8 +132,9 @@ pub(crate) fn replay_without_bug(
 /// Returns a copy of `play` with a passive second leader, if `play` is an experiment on a page that
 /// has only one leader.
 ///
-/// Returns `None` for any other run, including a prepared run. Also returns `None` if adding a
-/// leader would change the steps that have already been taken.
+/// Returns `None` for any other run, including a prepared run. Also returns `None` if the roles are
+/// colocated, if the new leader would not stay passive, or if the steps taken so far can't be
+/// replayed with two leaders.
 pub(crate) fn with_second_leader(play: &FreePlay) -> Option<FreePlay> {
     if play.is_prepared() {
         return None;

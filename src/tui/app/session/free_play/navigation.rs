@@ -118,9 +118,10 @@ fn check_can_go_back(play: &FreePlay) -> Result<(), InputError> {
     Ok(())
 }
 
-/// Takes steps up to the next milestone. Returns an error only if no step can be taken at all. If
-/// the run ends before a milestone, the steps taken so far are kept, and the returned notice says
-/// why the run ended.
+/// Takes steps up to the next milestone. If the run ends or gets stuck before a milestone, the
+/// steps taken so far are kept, and the returned notice says why.
+///
+/// Returns an error if the first step fails, or if the run is timed and is already stuck for good.
 fn go_to_next_milestone(play: &mut FreePlay) -> Result<Option<String>, InputError> {
     if is_timed_run_stuck_for_good(play.run()) {
         return Err(InputError::NoNextAction(play.why_no_next_step()));

@@ -74,10 +74,11 @@ pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(
     play.apply_plan(&Plan::immediate(actions))
 }
 
-/// Returns a new run with the same starting point as `play`, and with its [`latest_settings`].
+/// Returns a new run with the [`latest_settings`] of `play`, and normally with its starting point.
 ///
 /// An experiment on a lesson's page keeps its view, and starts from the state after the change that
-/// opened it, such as a crash.
+/// opened it, such as a crash. A prepared run keeps only its settings, so its replacement has no
+/// steps.
 pub(crate) fn new_run(play: &FreePlay) -> Result<FreePlay, InputError> {
     let settings = latest_settings(play);
     // Keep only the settings of a prepared run. Its view and its starting point were chosen for the

@@ -23,7 +23,7 @@ pub(super) struct Stepper {
     due: Option<Duration>,
     /// The settings of timed mode, which are remembered while it is off.
     timing: TimingSettings,
-    /// Whether the last step started a new branch, replacing the recorded steps that were ahead.
+    /// Whether the user has just started a new branch by taking a step other than the recorded one.
     has_started_branch: bool,
 }
 
@@ -73,8 +73,8 @@ impl Stepper {
         self.run.set_caption(self.run.current_node_id(), text);
     }
 
-    /// Applies `action`. In timed mode, the scheduled next action happens at the time when it is
-    /// due, and any other action happens at `now`.
+    /// Applies `action`. In timed mode, the scheduled action happens when it is due, and any other
+    /// action happens at `now`.
     pub(super) fn take_step(
         &mut self,
         action: &Action,

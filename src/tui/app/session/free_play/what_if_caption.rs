@@ -112,7 +112,7 @@ fn describe_missing_quorum(
     format!("{leader} has {replies}, but {needs} {size}.")
 }
 
-/// Describes the first slot in which the two runs have not chosen the same commands.
+/// Describes the first slot that `original` uses in which the two runs differ in what is chosen.
 fn describe_chosen_difference(
     view: &ViewOptions,
     original: &RunTree,

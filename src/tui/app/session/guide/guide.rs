@@ -349,7 +349,7 @@ impl Guide {
         self.advance_to(self.work.page_frame_range(frame_index).start)
     }
 
-    /// Returns the current page to its initial state. This doesn't change the student's result.
+    /// Resets the current page to its initial state. This doesn't change the student's result.
     fn start_page_over(&mut self) -> Result<(), InputError> {
         for index in self.work.page_frame_range(self.frame_index) {
             self.work.rewind_attempt(index);
