@@ -27,7 +27,8 @@ struct SearchNode {
 }
 
 impl SearchNode {
-    /// Returns the node that `action` leads to and the events on the way, if `action` is enabled.
+    /// Returns the node that `action` leads to, and the events that `action` causes. Returns `None`
+    /// if `action` is not enabled.
     fn successor(&self, action: &Action) -> Option<(Self, Vec<Event>)> {
         let mut next = self.clone();
         let events = next.state.apply(action).ok()?;
@@ -47,14 +48,15 @@ pub struct BreadthFirstSearch {
     blocked_kinds: BTreeSet<MessageKind>,
     /// Whether a machine that is up may restart, which is a crash and a restart in one step.
     restarts_running_machines: bool,
-    /// Whether the goal mentions messages. If not, the search never drops a message, and skips any
-    /// delivery that has no effect. Leaving the message in flight is equivalent to both.
+    /// Whether the goal mentions messages. If it doesn't, the search never drops a message, and
+    /// skips any delivery that has no effect. Either action would be equivalent to leaving the
+    /// message in flight.
     goal_observes_network: bool,
     /// Whether the goal counts sent messages, which makes the counts part of a state's identity.
     goal_counts_messages: bool,
     /// The hashes of all states seen.
     visited: FxHashSet<u64>,
-    /// The step that first reached each of those states.
+    /// The step that first reached each visited state.
     tree: SearchTree,
     /// The nodes from the root of `tree` to the one being expanded. No other states are in memory.
     path: Vec<(SearchNodeId, SearchNode)>,
@@ -228,9 +230,9 @@ impl BreadthFirstSearch {
     ///
     /// Deliveries to different processes commute, and the search tries deliveries in sorted order.
     /// So if two such messages `a < b` are both in flight, it tries "a, then b" first, and can skip
-    /// "b, then a". Here `envelope` is `a`, and the loop looks back along `path` for a `b`, passing
-    /// only deliveries that commute with `a`. This is the sleep set method of partial-order
-    /// reduction.
+    /// "b, then a". Here `envelope` is `a`. The loop looks back along `path` for a `b`, and stops
+    /// at the first step that doesn't commute with `a`. This is the sleep set method of
+    /// partial-order reduction.
     fn was_tried_in_other_order(&self, envelope: &Envelope) -> bool {
         for ((_, before), (id, _)) in self.path.iter().zip(&self.path[1..]).rev() {
             let Action::Deliver(delivered) = self.tree.incoming_action(*id) else {
@@ -255,10 +257,10 @@ impl BreadthFirstSearch {
 
     /// Hashes everything that can change during a search.
     ///
-    /// As in TLC, only the 64-bit fingerprint is stored, so a collision would hide a state. With an
-    /// ideal hash and a million states, a collision has a probability of 3e-8. Foldhash is built
-    /// for statistical quality, but proves no such bound. `FxHasher` is not used for this because
-    /// it has only 32 bits in the browser build.
+    /// As in TLC, the TLA+ model checker, only the 64-bit fingerprint is stored, so a collision
+    /// would hide a state. With an ideal hash and a million states, a collision has a probability
+    /// of 3e-8. Foldhash is built for statistical quality, but proves no such bound. `FxHasher` is
+    /// not used for this because it has only 32 bits in the browser build.
     fn fingerprint(&self, node: &SearchNode) -> u64 {
         let World {
             clients,
@@ -299,13 +301,15 @@ struct Edge {
     action_index: usize,
 }
 
-/// The tree of shortest paths, at two machine words per state. Its edges are actions. It starts
-/// with just the root, and is also the search's queue.
+/// The tree of shortest paths from the start, whose edges are actions. It takes only two machine
+/// words per state. A new tree has just the root. The tree also serves as the search's queue,
+/// because nodes are expanded in the order in which they were added.
 #[derive(Debug, Default)]
 struct SearchTree {
     /// The edge into each node except the root.
     edges: Vec<Edge>,
-    /// Millions of edges share a few hundred actions, so each is stored once.
+    /// The distinct actions of the edges. Each is stored only once, because millions of edges share
+    /// a few hundred actions.
     actions: IndexSet<Action, FxBuildHasher>,
     expanded_count: usize,
 }

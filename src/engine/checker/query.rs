@@ -52,9 +52,10 @@ impl Goal {
     /// For a goal such as "A is chosen for slot 2", returns A if it will never be proposed for that
     /// slot, which makes the goal unreachable.
     ///
-    /// This requires that every replica has performed A and cached its result, and no leader,
-    /// message or past commander has A for that slot. A [`BallotSearch`](super::BallotSearch) would
-    /// overlook this, because it hands commands directly to the leaders.
+    /// A is never proposed again if every replica has performed it and cached its result, and no
+    /// leader, message or past commander has A for that slot. A
+    /// [`BallotSearch`](super::BallotSearch) would overlook this, because it hands commands
+    /// directly to the leaders.
     pub fn command_never_proposed_again(&self, start: &State) -> Option<CommandId> {
         let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(name))) = *self
         else {

@@ -1,12 +1,14 @@
 //! Exam questions of the form "can the acceptors get into this state?", and the cluster in which
 //! each is checked.
 //!
-//! A question writes its ballots either *dotted*, as PMMC's `round.leader`, or as whole numbers
-//! without an owner, as in Lamport's Paxos. A question in whole numbers is checked from a *fresh
-//! start*: a new cluster instead of the user's current run. Its [`BallotNumbering`] maps `n` and
-//! `n + 1` to consecutive ballots, so that a run can't use a ballot that has no whole number.
-//! Unless a bug is on, the new cluster has only one leader. One is enough: by restarting between
-//! ballots, a leader can do whatever several can, as `ballot_search` shows.
+//! A question writes its ballots in one of two ways. A *dotted* ballot is PMMC's `round.leader`. A
+//! ballot can also be a whole number that names no leader, as in Lamport's Paxos.
+//!
+//! A question in whole numbers is checked from a *fresh start*, which is a new cluster instead of
+//! the user's current run. The question's [`BallotNumbering`] maps `n` and `n + 1` to consecutive
+//! ballots, so that a run can't use a ballot that has no whole number. Unless a bug is on, the new
+//! cluster has only one leader. That is enough, because a leader that restarts between ballots can
+//! do whatever several leaders can. The module `ballot_search` has the proof.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -58,10 +60,12 @@ pub struct ReachQuestion {
     pub wanted: HighestPValues,
     /// The cluster in which to check the question, or `None` if it is about the current run.
     ///
-    /// There is one if the ballots are whole numbers, or name a leader that the run lacks. `wanted`
-    /// then makes sense only in a new [`State`] with this setup.
+    /// A question needs its own cluster if its ballots are whole numbers, or if they name a leader
+    /// that the current run doesn't have. `wanted` then makes sense only in a new [`State`] with
+    /// this setup.
     pub fresh_start: Option<Setup>,
-    /// How the question's whole numbers map to the ballots of `wanted`, or `None` if it is dotted.
+    /// How the question's whole numbers map to the ballots of `wanted`, or `None` if the question
+    /// writes its ballots as `round.leader`.
     pub numbering: Option<BallotNumbering>,
 }
 
@@ -120,10 +124,12 @@ impl ReachQuestion {
         Self { wanted: with_command_ids(votes, context), fresh_start: Some(setup), numbering }
     }
 
-    /// Returns the grid for a "No" with `reason`: the first slot's votes in `start`, and those that
-    /// the question supposes. The ballots are written as in the question.
+    /// Returns the grid of votes that illustrates a "No" with `reason`. The grid has the votes that
+    /// `start` has for the first slot, and the hypothetical votes that the question asks for.
+    /// Ballots are written in the question's notation.
     ///
-    /// Returns `None` if the question takes a vote back, as `A0 none` may. A grid can't show that.
+    /// Returns `None` if the question adds no vote. Also returns `None` if the reason is that the
+    /// question would undo a vote, as `A0 none` may, because a grid can't show that.
     pub fn unreachable_votes(&self, start: &State, reason: Option<&Reason>) -> Option<VoteGrid> {
         if matches!(reason, Some(Reason::AlreadyVoted { .. })) {
             return None;
@@ -151,7 +157,8 @@ impl ReachQuestion {
     ) -> Option<(Self, Vec<Action>)> {
         let (numbering, mut setup) = (self.numbering?, self.fresh_start.clone()?);
         let mut summaries = summarize_ballots(&World::new(&setup).ok()?, actions);
-        // With a bug, one ballot can have two commands. A leader for each would split that ballot.
+        // With a bug, one ballot can have two commands. Giving each command its own leader would
+        // then split that ballot in two.
         if !summaries.iter().map(|summary| summary.pvalue.ballot).all_unique() {
             return None;
         }
@@ -177,7 +184,7 @@ impl ReachQuestion {
 }
 
 impl fmt::Display for ReachQuestion {
-    /// Writes `A0 0.0 A, A1 none`, with the ballots as the question has them.
+    /// Writes `A0 0.0 A, A1 none`, with the ballots in the question's notation.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let votes = self.wanted.by_acceptor.iter().map(|(acceptor, &vote)| {
             let Some((ballot, command)) = vote else {
@@ -207,8 +214,9 @@ fn competing_leader_count(votes: &LastVotes<u32>) -> u8 {
     (2..=MAX_LEADERS).find(separates_commands).unwrap_or(2)
 }
 
-/// Returns the start of a run with the acceptors and the options of `world`, in which nothing
-/// happens to the first slot unless the search makes it happen.
+/// Returns a setup with the acceptors and the options of `world`, and the given number of
+/// `leaders`. The leaders start idle and garbage collection is off, so nothing happens to the first
+/// slot unless the search makes it happen.
 fn fresh_setup(world: &World, leaders: u8) -> Setup {
     let cluster = Cluster {
         acceptors: world.cluster().acceptors,

@@ -34,8 +34,8 @@ pub enum Verdict {
     No(Option<Reason>),
     /// No run reaches the goal as long as all these outages last.
     NoDuringOutages(Vec<Outage>),
-    /// The search found a run, but only by giving this leader a proposal directly. No replica sends
-    /// it in that run, so the run proves nothing.
+    /// The search found a run, but only by giving this leader a proposal directly, at a point when
+    /// no running replica can send it one. The run therefore proves nothing.
     InconclusiveWithoutReplica(LeaderId),
     /// The search saw this many states, but not all. See [`ReachabilityCheck`] for its limits.
     Inconclusive(usize),
@@ -52,14 +52,16 @@ pub enum Outage {
 
 /// A resumable computation of a [`Verdict`].
 ///
-/// It makes up the commands that it needs, and ignores the workload of the state that it starts from.
+/// The check creates the commands that it needs, and ignores the workload of the starting state.
 ///
-/// Its [`BallotSearch`] gives up after a few seconds' worth of work, and rules a goal out only in
-/// [plain Paxos](is_plain_paxos).
+/// The check's [`BallotSearch`] gives up after a few seconds' worth of work, and rules a goal out
+/// only in [plain Paxos](is_plain_paxos).
 ///
-/// Where [`BallotSearch::new`] returns `None`, the check tries only deliveries, two elections
-/// and one client's request, in at most 40,000 states. A goal that needs a fault, such as "A0 is
-/// down", is then [`Verdict::Inconclusive`]. Use a [`BreadthFirstSearch`] with a [`Budget`] for that.
+/// If [`BallotSearch::new`] returns `None`, the check falls back on a small breadth-first search.
+/// That search tries only deliveries, two elections and one client request, and visits at most
+/// 40,000 states. A goal that needs a fault, such as "A0 is down", is then
+/// [`Verdict::Inconclusive`]. For such a goal, use a [`BreadthFirstSearch`] with a suitable
+/// [`Budget`].
 #[derive(Debug)]
 pub struct ReachabilityCheck {
     start: State,
@@ -73,7 +75,8 @@ enum Stage {
     ByBallot(Box<BallotSearch>),
     /// The fallback where [`BallotSearch`] does not apply. Its budget is too small to prove a "no".
     BreadthFirst(Box<BreadthFirstSearch>),
-    /// The goal can't be reached as things are. This stage finds out which outages are to blame.
+    /// The goal can't be reached without a repair. This stage finds out which outages, if any, are
+    /// the cause.
     DiagnosingOutages(Box<OutageDiagnosis>),
 }
 
@@ -190,15 +193,15 @@ fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId>
     None
 }
 
-/// Finds the outages that keep the goal out of reach. It repairs one at a time, and blames an
-/// outage if the goal might be reachable without it.
+/// Finds the outages that make the goal unreachable. It repairs one outage at a time, and blames
+/// that outage if the goal might be reachable after the repair.
 ///
 /// It is enough to try each repair before the first step of the search. A later repair would only
 /// lose more messages, and the search gets the same effect by not delivering them.
 #[derive(Debug)]
 struct OutageDiagnosis {
-    /// The start, after repairing the outages found to be irrelevant. It still can't reach the
-    /// goal.
+    /// The starting state, after the repair of the outages that turned out to be irrelevant. The
+    /// goal is still unreachable from this state.
     state: State,
     blocking_outages: Vec<Outage>,
     untested_outages: Vec<Outage>,
@@ -277,7 +280,8 @@ fn after_repair(state: &State, outage: Outage) -> State {
     repaired
 }
 
-/// What a leader proposes for the first slot, if its ballot is higher than that of every vote.
+/// What a leader proposes for the first slot, if its ballot is higher than every ballot with a
+/// vote.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NextProposal {
     /// The acceptors from which the leader is assumed to get its quorum.
@@ -309,8 +313,8 @@ impl NextProposal {
             return None;
         }
         let slot = world.context().options.first_slot;
-        // A chosen command binds every higher ballot, even one that hears from acceptors that the
-        // goal doesn't mention.
+        // Every higher ballot must propose a chosen command, even if its leader hears from
+        // acceptors that the goal doesn't mention.
         if let Some(chosen) = wanted.vote_shared_by(start.history().quorum_for_slot(slot), slot)
             && world.context().quorums_intersect()
         {
@@ -322,7 +326,8 @@ impl NextProposal {
         }
         let quorum = QuorumTally::new(named_acceptors, phase1_quorum.size());
         let votes = wanted.votes(slot);
-        // A quorum can leave out `f` acceptors, so its highest vote is among the top `f + 1`.
+        // If a quorum can leave out `f` acceptors, its highest vote is among the `f + 1` highest
+        // votes.
         let highest = votes.iter().rev().take(quorum.spare_member_count() + 1);
         let mut cases = Vec::new();
         for (command, votes) in &highest.chunk_by(|(pvalue, _)| pvalue.command) {

@@ -76,7 +76,8 @@ pub enum Reason {
     AlreadyPerformed(CommandId),
     /// This acceptor is asked to vote, but is not in the initial configuration.
     StandbyAcceptor(AcceptorId),
-    /// Both pvalues are asked for, with one ballot and different commands (invariant A4).
+    /// The question asks for both of these pvalues, which have the same ballot but different
+    /// commands. That would violate invariant A4.
     TwoCommandsInBallot([PValue; 2]),
     /// The ballot of `asked` already has another command.
     AlreadyProposed {
@@ -127,15 +128,17 @@ pub enum Reason {
         /// The pvalue that no acceptor can accept.
         asked: PValue,
     },
-    /// These commands are all asked for. To bring in the last one, a phase 1 quorum would have to
-    /// miss a voter for each of the others, and it can't miss that many.
+    /// The question asks for all of these commands. The leader that introduces the last command
+    /// would need a phase 1 quorum that leaves out a voter for each of the other commands. No
+    /// quorum can leave out that many acceptors.
     TooManyCommands(BTreeSet<CommandId>),
-    /// Like [`Self::TooManyCommands`], but the quorum would also have to miss a range's voters.
+    /// Like [`Self::TooManyCommands`], but the quorum would also have to leave out the voters in a
+    /// range of ballots.
     TooManyCommandsAboveRange {
         /// The range. Only the acceptors whose last vote is in it count as its voters.
         range: BallotRange,
-        /// The ballots in the range whose command is still open. There are fewer of them than of
-        /// `commands`.
+        /// The ballots in the range that have no known command and can still get one. There are
+        /// fewer of these ballots than there are `commands`.
         open_ballots: BTreeSet<Ballot>,
         /// At least two commands that are asked for above the range, and are not in it.
         commands: BTreeSet<CommandId>,
@@ -360,9 +363,9 @@ impl ReasonFinder<'_> {
         }
         let leader = self.world().leader_state(asked.ballot.leader);
         let proposal = *leader.proposals.get(&self.slot)?;
-        // A restart makes a leader forget its proposal. But if it has already sent a scout for
-        // `ballot_num`, its next election needs a higher ballot. So only then is the proposal tied
-        // to this ballot.
+        // The proposal is tied to this ballot only if the leader has already started a scout for
+        // it. A restart would make the leader forget its proposal, but the leader would then need a
+        // higher ballot.
         let is_in_ballot = leader.has_scouted && leader.ballot_num == asked.ballot;
         let must_keep_proposal =
             is_in_ballot && proposal != asked.command && !self.may_be_reported(asked);
@@ -496,10 +499,12 @@ impl ReasonFinder<'_> {
         })
     }
 
-    /// Returns just enough of `commands` to be impossible together, or `None` if there are too few.
+    /// Returns as few of `commands` as it takes to make the question impossible, or `None` if even
+    /// all of them are not enough.
+    ///
     /// To bring in the last of `k` commands, a quorum must miss the range's `voter_count` voters,
-    /// and one acceptor for each other command. This holds only if the range's `open_count` open
-    /// ballots are too few to bring in all `k`.
+    /// and one acceptor for each of the other commands. This holds only if the range's `open_count`
+    /// open ballots are too few to bring in all `k`.
     fn too_many_to_bring_in(
         &self,
         commands: BTreeSet<CommandId>,
@@ -518,9 +523,9 @@ impl ReasonFinder<'_> {
         })
     }
 
-    /// Returns the ranges that begin and end at a ballot with a vote, shortest first. Ranges with
-    /// more such ballots than there are acceptors are not tried. That is still enough for one last
-    /// vote per acceptor.
+    /// Returns the ranges that begin and end at a ballot with a vote, shortest first. A range
+    /// includes at most as many ballots with votes as there are acceptors. That is enough for it to
+    /// contain the last vote of every acceptor.
     fn candidate_ranges(&self) -> impl Iterator<Item = RangeInclusive<Ballot>> {
         (0..self.phase1_quorum.members().count()).flat_map(|distance| {
             let ends = self.voters.keys().zip(self.voters.keys().skip(distance));

@@ -40,7 +40,8 @@ pub(super) fn build_run_from_summaries(
         let heard = summary.origin?.heard_from;
         ballots.push(BallotOutline {
             pvalue: summary.pvalue,
-            // The summary fixes the whole quorum, so there is no need to single out a reporter.
+            // The summary determines the whole quorum, so there is no need to say which acceptor
+            // reports the command.
             source: CommandSource::Own,
             excluded_acceptors: members.filter(|acceptor| !heard.contains(acceptor)),
             voters: summary.voters,
@@ -88,8 +89,8 @@ struct StateBetweenBallots {
     /// The last votes that acceptors would report in a `p1b`, highest ballot first. A vote is left
     /// out if every phase 1 quorum includes one that is listed before it.
     reports: Vec<(AcceptorId, CommandId)>,
-    /// The proposal of each leader that has one. It is empty once every quorum reports a vote,
-    /// because a reported command then overrides every leader's own.
+    /// The proposal of each leader that has one. The map is empty once every quorum reports a vote,
+    /// because a reported command overrides a leader's own proposal.
     proposals: BTreeMap<LeaderId, CommandId>,
 }
 
@@ -126,7 +127,8 @@ impl<'a> OutlineSearch<'a> {
         }
     }
 
-    /// Dijkstra's algorithm, over the ballots in increasing order.
+    /// Finds the cheapest outline with Dijkstra's algorithm, going through the ballots in
+    /// increasing order. Returns `None` if there is no outline, or if the search reaches its limit.
     fn cheapest_outline(&self) -> Option<Vec<BallotOutline>> {
         let ballots = self.useful_ballots();
         let mut queue = BTreeSet::from([PartialOutline {
@@ -150,9 +152,9 @@ impl<'a> OutlineSearch<'a> {
         None
     }
 
-    /// Returns the ballots of the wanted votes, and the unused ballots just below each. It looks
-    /// `commands + leaders` ballots down, so that every command can be proposed again and every
-    /// leader can run.
+    /// Returns the ballots of the wanted votes, and the unused ballots just below each of them. The
+    /// number of lower ballots to consider is the number of commands plus the number of leaders, so
+    /// that every command can be proposed again and every leader can run.
     fn useful_ballots(&self) -> Vec<Ballot> {
         let cluster = self.start.cluster();
         let pvalues = || self.wanted_votes.iter().map(|(pvalue, _)| pvalue);
@@ -192,8 +194,9 @@ impl<'a> OutlineSearch<'a> {
         })
     }
 
-    /// Drops what can't affect a later ballot. A quorum misses at most `spare_member_count()`
-    /// acceptors, so it always hears one of the highest `spare_member_count() + 1` reports.
+    /// Removes the parts of `state` that can't affect a later ballot. A quorum misses at most
+    /// `spare_member_count()` acceptors, so it always hears one of the highest
+    /// `spare_member_count() + 1` reports.
     fn without_irrelevant_parts(&self, mut state: StateBetweenBallots) -> StateBetweenBallots {
         // With this bug, leaders ignore the reports. An instructor can use it to show a state that
         // correct Paxos can't reach.

@@ -31,7 +31,8 @@ pub struct VerdictWriter<'a> {
     pub goal_clause: &'a str,
     /// The state that the question starts from.
     pub start: &'a State,
-    /// The question that `goal` comes from, if any. The text then writes ballots as it does.
+    /// The question that `goal` comes from, if any. The text then writes ballots in the question's
+    /// notation.
     pub question: Option<&'a ReachQuestion>,
 }
 
@@ -40,9 +41,9 @@ pub struct VerdictWriter<'a> {
 pub struct VerdictText {
     /// The verdict with its reason or its qualifications.
     pub summary: String,
-    /// For a "Yes" to a [`Goal::HighestPValues`] in [plain Paxos](is_plain_paxos), one line per
-    /// ballot that gets a vote in the first slot, with the step index of its last vote. Otherwise it
-    /// is empty.
+    /// One line for each ballot that gets a vote in the first slot, with the index of the step that
+    /// casts the ballot's last vote. The list is empty unless the verdict is a "Yes" to a
+    /// [`Goal::HighestPValues`] in [plain Paxos](is_plain_paxos).
     pub ballot_lines: Vec<(usize, String)>,
     /// If the goal lists the acceptors' highest votes, a sentence on what is chosen after the run.
     /// A second sentence says what a higher ballot then proposes, if those votes determine that.
@@ -115,10 +116,12 @@ impl VerdictWriter<'_> {
         )
     }
 
-    /// Returns why no run that ends in the `wanted` votes has chosen a command, if they prove that.
+    /// If the `wanted` votes prove that no command is chosen in any run that ends with them,
+    /// returns a clause that explains why.
     ///
-    /// Suppose that a command is chosen in ballot b. Then a phase 2 `quorum` has highest votes in b
-    /// or above. If quorums intersect, all votes in b or above are also for that command.
+    /// Suppose that a command is chosen in ballot b. Then each acceptor of a phase 2 `quorum` has
+    /// its highest vote in b or above. If quorums intersect, all votes in b or above are also for
+    /// that command.
     fn why_nothing_is_chosen(
         &self,
         wanted: &HighestPValues,
@@ -183,7 +186,8 @@ impl VerdictWriter<'_> {
         let steps = format_count(actions.len(), "step", "steps") + self.bug_clause();
         let mut ballot_lines = Vec::new();
         let mut summary = match self.goal {
-            // The clause lists the acceptors' votes, which is too long to repeat.
+            // Leave out `goal_clause`, because its list of the acceptors' votes is too long to
+            // repeat.
             Goal::HighestPValues(_) => {
                 let ballots = summarize_ballots(&self.start.world, actions);
                 // A line says what a leader "must propose", which may be false with a bug.
@@ -231,8 +235,8 @@ impl VerdictWriter<'_> {
         format!("{ballot}: {leader} {}; {votes}.", clauses.join(", "))
     }
 
-    /// Warns if the run uses ballots that the question doesn't name. An exam usually means that its
-    /// ballots are the only ones, so it may expect a "No".
+    /// Warns if the run uses ballots that the question doesn't name. An exam question usually
+    /// implies that there are no other ballots, so the expected answer may be "No".
     fn note_on_unnamed_ballots(&self, used: &[BallotSummary]) -> String {
         let named: BTreeSet<_> = self.goal.named_ballots().collect();
         let used: BTreeSet<_> = used.iter().map(|summary| summary.pvalue.ballot).collect();

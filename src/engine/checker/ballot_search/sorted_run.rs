@@ -175,8 +175,8 @@ impl SortedRun {
         Ok(runs)
     }
 
-    /// Returns the runs that begin the next turn. It goes either to the next ballot that is already
-    /// in use, or to a new election with a ballot below that one.
+    /// Returns the runs that begin the next turn. The turn goes either to the next ballot that is
+    /// already in use, or to a new election with a lower ballot than that.
     fn runs_starting_next_turn(&self) -> Result<Vec<Self>, NotEnabled> {
         let begin = |ballot| Self { turn: Some(ballot), is_turn_running: true, ..self.clone() };
         let in_use = self.next_ballot_in_use();
@@ -217,7 +217,8 @@ impl SortedRun {
             world.acceptors().iter().filter_map(|acceptor| acceptor.state.ballot_num);
         let of_messages =
             self.live_messages().filter_map(|(envelope, _)| envelope.message.request_ballot());
-        // If only a vote remains of 2.1, a new election in 2.0 still differs from one in 3.0.
+        // A ballot counts even if only a vote mentions it. Given a vote in 2.1, a new election in
+        // 2.0 has a different effect than one in 3.0.
         let of_votes = self.ballots_of_usable_pvalues();
         of_leaders
             .chain(of_acceptors)
@@ -312,7 +313,7 @@ impl SortedRun {
             }
             Goal::AgreementViolated => {
                 // Two new commands are enough to disagree. They are interchangeable, so the second
-                // is offered only once the first is in use.
+                // is proposed only once the first is in use.
                 let at_start = self.pass_context.start.world.context();
                 let created = self.world().context().commands.len() - at_start.commands.len();
                 at_start.unused_names().take(2).take(created + 1).collect()
@@ -435,8 +436,8 @@ impl SortedRun {
         };
         let is_too_late_to_change = |ballot: Option<Ballot>| match ballot {
             Some(ballot) => !self.is_ballot_live(ballot),
-            // The goal wants no vote here, and an exhaustive pass takes no vote away: it has no
-            // bug, and doesn't deliver `collect`.
+            // The goal requires that this acceptor has no vote. An exhaustive pass never removes a
+            // vote, because it has no bug and doesn't deliver `collect`.
             None => self.pass().mode == ProposalMode::Exhaustive,
         };
         !wanted.holds_for_ballots(self.world(), is_too_late_to_change)
@@ -496,9 +497,11 @@ impl SortedRun {
         (before.acceptors != after.acceptors || before.leaders != after.leaders).then_some(next)
     }
 
-    /// Returns the actions that reach the goal from `start`, without the needless ones, or `None`
-    /// if replaying them fails to reach it. `start` still has the slots that the pass removed, so
-    /// each delivered message is replaced with its untrimmed version.
+    /// Returns the actions that reach the goal from `start`, without the needless ones. Returns
+    /// `None` if a replay of those actions doesn't reach the goal.
+    ///
+    /// `start` still has the slots that the pass removed, so each delivered message is replaced
+    /// with the version that includes those slots.
     pub(super) fn minimal_actions_from(&self, start: &State) -> Option<Vec<Action>> {
         let mut state = SearchState::from(start);
         let mut actions = Vec::new();
