@@ -90,7 +90,8 @@ fn network_fault_label(view: &ViewOptions, verb: &str, envelope: &Envelope) -> S
     first_that_fits(NARRATION_WIDTH - ".".len(), wordings)
 }
 
-/// Returns the links that `partition` restores in `world`, provided that it cuts no new ones.
+/// Returns the links that `partition` restores in `world`. Returns `None` if it restores no links,
+/// or if it also cuts new ones.
 pub(super) fn restored_links(world: &World, partition: &Partition) -> Option<Partition> {
     world.partition()?.links_restored_by(partition)
 }

@@ -34,8 +34,8 @@ pub(super) fn describe_wait(world: &World, wait: &WaitForReply) -> String {
 }
 
 fn describe_awaited(world: &World, wait: &WaitForReply) -> String {
-    // The awaited ballot can't identify the leader: with the bug `NoTiebreak`, every ballot has the
-    // id of `L0`.
+    // Take the leader's id from the waiting process, and not from the awaited ballot. With the bug
+    // `NoTiebreak`, every ballot has the id of `L0`.
     let leader = || world.leader_state(LeaderId(wait.waiter.index()));
     let format_missing = |quorum: QuorumTally, noun: &str| match (
         quorum.replies().count(),
@@ -65,7 +65,8 @@ fn describe_awaited(world: &World, wait: &WaitForReply) -> String {
     }
 }
 
-/// Says what is wrong with each of the `peers` of `waiter`: `A0 is down and it can't hear from A1`.
+/// Says why `waiter` can't exchange messages with each of its `peers`:
+/// `A0 is down and it can't hear from A1`.
 pub(super) fn describe_unreachable(
     world: &World,
     waiter: ProcessId,
@@ -146,7 +147,7 @@ pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String>
     let is_known_to_a_replica =
         |pvalue: &PValue| step.after.world.is_decided_at_a_replica(pvalue.slot);
     let repeated = spawned.filter(|pvalue| history.is_reproposal(*pvalue));
-    // Prefers a slot whose decision no replica knows.
+    // Prefer a slot whose decision no replica knows.
     let pvalue = repeated.min_by_key(is_known_to_a_replica)?;
     let (leader, slot) = (pvalue.ballot.leader, pvalue.slot);
     if is_known_to_a_replica(&pvalue) {
@@ -158,7 +159,8 @@ pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String>
     Some(format!("{name} is chosen, but no replica knows that yet. {leader} proposes it again."))
 }
 
-/// Returns a note for a run without a next step, if a running replica is behind and cut off.
+/// Returns a note if a running replica lacks a decision and is cut off from the current leader. The
+/// note is meant for a run that has no next step.
 pub(crate) fn missed_decision_note(world: &World) -> Option<String> {
     let leader = world.current_leader()?.id;
     let replica = replicas_that_lack_a_decision(world)
@@ -169,7 +171,8 @@ pub(crate) fn missed_decision_note(world: &World) -> Option<String> {
     ))
 }
 
-/// Returns a note if a running replica has missed a decision, and won't notice until the next one.
+/// Returns a note if a running replica has missed a decision, and won't notice that until a later
+/// decision arrives.
 pub(crate) fn lagging_replica_note(world: &World) -> Option<String> {
     if world.deliverable_messages().next().is_some() {
         return None;

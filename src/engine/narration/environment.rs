@@ -85,7 +85,8 @@ pub(super) fn describe_partition(
     describe_action_only(view, step, summary)
 }
 
-/// Returns `true` if every process but the clients is on a side of `partition`.
+/// Returns `true` if every process, apart from the clients, is on a machine that has a link cut by
+/// `partition`.
 fn partition_covers_cluster(world: &World, partition: &Partition) -> bool {
     let machines = partition.machines_with_cut_links();
     world.cluster().processes().all(|process| {
@@ -172,7 +173,7 @@ fn recovered_state_clause(view: &ViewOptions, step: &Step, machine: Machine) -> 
     let fields = machine.processes().flat_map(required_stable_fields);
     let (kept, lost): (Vec<StableField>, Vec<StableField>) =
         fields.partition(|field| context.options.survives_crash(**field));
-    // Avoids "A0 crashes and restarts and recovers".
+    // Start a new sentence if that avoids "A0 crashes and restarts and recovers".
     let connector = if step.before.world.is_machine_up(machine) { ". It" } else { " and" };
     match machine {
         Machine::Process(ProcessId::Client(_)) => String::new(),

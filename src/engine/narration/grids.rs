@@ -25,18 +25,20 @@ pub struct VoteGrid {
     pub shows_not_chosen_caption: bool,
     /// One row per pvalue that has a vote, highest ballot first.
     pub rows: Vec<PValueVoteRow>,
-    /// The parts of the safety proof, if the view names its ballots and m has proposed for this slot.
+    /// The marks that illustrate the safety proof. `None` unless the view names the proof's ballots
+    /// and the leader of ballot m has proposed a command for this slot.
     pub proof: Option<ProofMarks>,
 }
 
-/// The two majorities of the safety proof, as far as they have formed.
+/// The marks for the two majorities of the safety proof: the acceptors that voted in ballot m, and
+/// those that promised ballot n. Either majority may still be incomplete.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ProofMarks {
     /// The ballots m and n.
     pub ballots: ProofBallots,
     /// The acceptors that have ever promised n.
     pub promised_n: AcceptorSet,
-    /// Those of them that have also voted in m.
+    /// The acceptors that have both promised n and voted in m.
     pub overlap: AcceptorSet,
 }
 
@@ -65,11 +67,14 @@ pub struct PValueVoteRow {
     pub label: String,
     /// Whether each acceptor has accepted it, indexed by acceptor.
     pub accepted_by: Vec<bool>,
-    /// The acceptors that have not accepted it, but have in a state that the user has asked about.
+    /// The acceptors that have not accepted the pvalue, but would have to in the state that the
+    /// user asked the model checker about.
     pub hypothetical_voters: AcceptorSet,
-    /// Whether those hypothetical votes are the reason why that state can't be reached.
+    /// Whether the hypothetical votes in this row are the reason why the state that the user asked
+    /// about can't be reached.
     pub is_impossible: bool,
-    /// Whether each acceptor has promised a higher ballot. All `false` if the view hides that.
+    /// Whether each acceptor has promised a higher ballot. All are `false` if the view hides
+    /// promises.
     pub promised_higher_by: Vec<bool>,
     /// Whether a quorum has accepted the pvalue. Hypothetical voters count. Always `false` if the
     /// view hides what is chosen.

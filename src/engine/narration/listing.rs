@@ -1,5 +1,6 @@
-//! The building blocks of the pseudocode. A *listing* is a piece of code, such as a role's. A
-//! *trace* lists the lines that a step ran, some with an annotation.
+//! The building blocks of the pseudocode. A *listing* is a piece of pseudocode, such as the
+//! handlers of one role. A *trace* lists the lines that a step ran. It annotates some lines with
+//! the values that they used.
 
 use std::cmp::Ordering;
 use std::{fmt, ptr};
@@ -224,7 +225,8 @@ impl<'a> PseudocodeTrace<'a> {
         }
     }
 
-    /// Returns how many lines ran before `line` first did, or `None` if it never did.
+    /// Returns how many lines ran before the first execution of `line`, or `None` if `line` never
+    /// ran.
     pub(super) fn first_execution_index(&self, line: &CodeLine) -> Option<usize> {
         self.executions.iter().position(|&(executed, _)| ptr::eq(executed, line))
     }

@@ -1,5 +1,4 @@
-//! A *milestone* is a step that stands out from the routine deliveries of a run, such as an
-//! election result or a decision.
+//! Recognizes the steps of a run that are [milestones](Milestone).
 
 use super::ViewOptions;
 use crate::engine::protocol::{
@@ -8,7 +7,14 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, Envelope, Step};
 
-/// What makes a step a milestone.
+/// The reason why a step is a milestone.
+///
+/// A *milestone* is a step that changes the overall situation of the cluster, such as an election
+/// result, a decision or a timeout. Most steps are routine deliveries, such as a vote that doesn't
+/// complete a quorum, and are not milestones. A fault is not a milestone in itself either.
+///
+/// The application uses milestones to find the interesting steps of a run. For example, the keys
+/// `>` and `<` stop at them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Milestone {
     /// An invariant became violated.
@@ -19,10 +25,11 @@ pub enum Milestone {
     Retransmission(ProcessId),
     /// The leader of this ballot became active.
     Elected(Ballot),
-    /// The leader of this ballot learned of a higher one, and gave up its own.
+    /// The leader of this ballot learned of a higher one, and abandoned its own ballot.
     Preempted(Ballot),
-    /// An acceptor refused a p1a or p2a with this ballot, while the ballot's leader still used it
-    /// and was waiting for the reply. No earlier rejection was about to preempt that ballot.
+    /// An acceptor rejected a `p1a` or `p2a` with this ballot, while the ballot's leader was still
+    /// using the ballot and waiting for the reply. The step is not a milestone if an earlier
+    /// rejection is already on its way to preempt that leader.
     Rejection(AcceptorId, Ballot),
     /// A command was decided for a slot, and no replica knew that decision yet.
     Decision(Slot, CommandId),
@@ -104,7 +111,8 @@ impl Milestone {
         if !sent.message.is_rejection() || !is_still_in_ballot || world.is_late_reply(sent) {
             return None;
         }
-        // In a duel, every acceptor rejects the ballot before the first rejection arrives.
+        // Only the first rejection is a milestone. When leaders keep preempting each other, every
+        // acceptor rejects the ballot before the first rejection arrives.
         let will_preempt = |reply| !world.is_held(reply) && !world.is_late_reply(reply);
         let is_first = !world.higher_replies_to(requested).any(will_preempt);
         is_first.then_some(Self::Rejection(acceptor, requested))

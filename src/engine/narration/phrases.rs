@@ -7,7 +7,7 @@ use crate::engine::protocol::{Ballot, CommandId, LeaderId, Message, PValue, Proc
 use crate::engine::sim::{BallotNum, Detail, Machine, World};
 use crate::engine::wording::{format_count, join_with_and};
 
-/// Width that the narration of a step aims to fit, in columns.
+/// The number of columns that the narration of a step should fit in.
 pub const NARRATION_WIDTH: usize = 72;
 
 /// Lists longer than this are counted instead of spelled out.
@@ -127,8 +127,9 @@ impl ViewOptions {
         self.process_list(acceptors, &count)
     }
 
-    /// Lists `processes`. Returns `fallback` if there are none or too many, or if the view hides any:
-    /// a list without those would seem complete.
+    /// Lists `processes` by name. Returns `fallback` if there are none or too many. Also returns
+    /// `fallback` if the view hides any of them, because a list of only the visible ones would seem
+    /// complete.
     pub(super) fn process_list<P: Into<ProcessId>>(
         &self,
         processes: impl IntoIterator<Item = P>,

@@ -122,7 +122,7 @@ fn describe_missing_quorum(
     )
 }
 
-/// Returns the repair that `state` needs, if any: `To go on, restart A0 or A1.`
+/// Returns a sentence that says which repair `state` needs, if any: `To go on, restart A0 or A1.`
 pub(crate) fn repair_advice(state: &State, clock: Option<&Clock>) -> Option<String> {
     let (actions, join): (_, fn(Vec<String>) -> String) = match Repair::find(state, clock)? {
         Repair::AnyOf(actions) => (actions, join_with_or),
@@ -150,7 +150,8 @@ fn verb_and_object(repair: &Action) -> Option<(&'static str, String)> {
 /// Explains why a run without a [`Clock`] has no next step. Returns `None` if no process is
 /// waiting.
 ///
-/// Names the fault that blocks the whole cluster, or else what one process is waiting for.
+/// The explanation names the fault that blocks the whole cluster. If there is no such fault, it
+/// says what one process is waiting for.
 pub fn untimed_stall_reason(state: &State) -> Option<String> {
     let world = &state.world;
     Some(match ProgressVerdict::of(state, None).structural_blocker() {

@@ -151,14 +151,15 @@ pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     lines
 }
 
-/// The code that one owner runs in a step.
+/// The code that one process, scout or commander runs in a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct OwnerCode {
     /// Whose code it is.
     pub owner: CodeOwner,
     /// The owner's variables before the step, such as `ballot_num = 0.1`, if it has any to show.
     pub variables_before: Option<String>,
-    /// The lines of its handlers. The first is annotated with its parameters.
+    /// The lines of the owner's handlers. If the step is a delivery, the first line is annotated
+    /// with the handler's parameters.
     pub lines: Vec<ExecutedLine>,
 }
 
@@ -199,7 +200,7 @@ fn acting_process(step: &Step) -> Option<ProcessId> {
         Event::Executed { process, .. } => Some(process),
         _ => None,
     });
-    // A retransmission records no branches.
+    // A retransmission records no handler branches, so take its process from the action.
     executing.or_else(|| step.action.involved_processes().next())
 }
 
@@ -302,7 +303,8 @@ fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: ProcessRef<'_>, branch:
     }
 }
 
-/// Traces the step if it is a retransmission. That records no branches, only the messages sent.
+/// Traces the step if it is a retransmission. Such a step records no handler branches, so the trace
+/// is derived from the messages that were sent.
 fn trace_retransmission(trace: &mut PseudocodeTrace<'_>) {
     let step = trace.step;
     let count = |kind| step.sent_messages().filter(|sent| sent.message.kind() == kind).count();

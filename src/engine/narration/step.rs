@@ -15,17 +15,19 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, NotEnabled, State, Step};
 use crate::engine::wording::truncate;
 
-/// The narration of a step, in its two parts. It is displayed with both.
+/// The narration of a step, split into what happens and what correct Paxos would have done.
+/// `Display` writes both parts.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StepNarration {
     /// What happens.
     pub text: String,
-    /// What correct Paxos would have done instead, if an injected bug makes its first difference.
+    /// What correct Paxos would have done instead. This is set only for the first step of a run
+    /// that differs from correct Paxos, for example because of an injected bug.
     pub in_correct_paxos: Option<String>,
 }
 
 impl StepNarration {
-    /// Returns the parts of [`narrate_step`].
+    /// Returns the same narration as [`narrate_step`], but with its two parts kept separate.
     pub fn of(view: &ViewOptions, step: &Step) -> Self {
         let text = describe_step(view, step).text;
         Self { in_correct_paxos: describe_correct_step(view, step, &text), text }
@@ -43,14 +45,16 @@ impl fmt::Display for StepNarration {
 
 /// Returns what happens in `step`, most important fact first.
 ///
-/// The text is never empty and nearly always fits in 72 columns. The
-/// first time that an injected bug changes a step, the text may be longer: it also says what
-/// correct Paxos would have done, unless that reads the same or `view` hides it.
+/// The text is never empty and nearly always fits in 72 columns. It may be longer the first time
+/// that an injected bug changes a step, because it then also says what correct Paxos would have
+/// done. That part is left out if it would say the same thing, or if `view` hides which rules are
+/// off.
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
     StepNarration::of(view, step).to_string()
 }
 
-/// Returns how `narration` would differ without the bugs, if `step` is the first that they change.
+/// If `step` is the first to differ from correct Paxos, narrates the correct step instead. Leading
+/// sentences that are the same as in the actual `narration` are left out.
 fn describe_correct_step(view: &ViewOptions, step: &Step, narration: &str) -> Option<String> {
     if !view.shows_concept(HideableConcept::RuleChanges)
         || step.before.monitor.has_deviated_from_correct_paxos()

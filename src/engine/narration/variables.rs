@@ -24,12 +24,12 @@ pub enum Thread {
     Commander,
 }
 
-/// The owner of some code. It is displayed as `A0` or `L1's scout`.
+/// The process, scout or commander that runs some code. It is displayed as `A0` or `L1's scout`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CodeOwner {
     /// The process.
     pub process: ProcessId,
-    /// The part of it.
+    /// The part of the process that runs the code.
     pub thread: Thread,
 }
 
@@ -76,8 +76,9 @@ pub(super) fn parameters(view: &ViewOptions, envelope: &Envelope) -> String {
     }
 }
 
-/// Returns the variables of `owner` before `step`, without the long lists that its box shows.
-/// Returns `None` for a client, and for a scout or a commander that has exited.
+/// Returns the variables of `owner` before `step`, except for the long lists, which the screen
+/// already shows with the process. Returns `None` for a client, and for a scout or a commander that
+/// has exited.
 pub(super) fn variables_before(
     view: &ViewOptions,
     step: &Step,
@@ -108,7 +109,8 @@ pub(super) fn variables_before(
 }
 
 /// Returns the ballot, `waitfor` and the configuration of the scout or commander that handles a
-/// reply in `event`. The reply itself can't tell, because a bug may hand it to the wrong one.
+/// reply in `event`. These values can't be derived from the reply, because a bug may pass the reply
+/// to the wrong scout or commander.
 fn thread_handling_reply(
     leader: &Leader,
     event: &Event,

@@ -12,7 +12,8 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, Detail, Envelope, Machine, Notation, ProcessField};
 
-/// What is visible of a run. The default shows all but a few items that only lessons use.
+/// The parts of a run that are visible. The default shows everything except a few items that only
+/// lessons use.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ViewOptions {
     /// The concepts and fields that are displayed.
@@ -27,13 +28,14 @@ pub struct ViewOptions {
     pub proof: Option<ProofBallots>,
 }
 
-/// The two ballots of the safety proof: if m chooses a command, a higher n proposes no other.
+/// The two ballots of the safety proof, which shows that if a command is chosen in ballot m, no
+/// higher ballot n proposes a different command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ProofBallots {
-    /// The ballot whose votes count.
+    /// The lower ballot, whose votes the proof considers.
     pub m: Ballot,
-    /// The higher ballot, whose promises count. `None` if only m is named.
+    /// The higher ballot, whose promises the proof considers. `None` if only m is named.
     pub n: Option<Ballot>,
 }
 
@@ -91,7 +93,7 @@ impl ViewOptions {
     /// Returns `true` if `field` gets a line in the box that shows `process`, space permitting.
     #[doc(hidden)]
     pub fn shows_in_box(&self, process: ProcessId, field: ProcessField) -> bool {
-        // A scout or commander is shown as a tally of the replies that it has received instead.
+        // Scouts and commanders get no line. The box shows a tally of their replies instead.
         if matches!(field, ProcessField::Scouts | ProcessField::Commanders) {
             return false;
         }
@@ -122,7 +124,8 @@ impl ViewOptions {
     }
 
     /// Returns `true` if a bug is enabled that the student is meant to find. The narration must
-    /// then be equally cautious under every bug, or its wording would reveal which bug is on.
+    /// then avoid any claim that some bug could make false. Otherwise its wording would reveal
+    /// which bug is on.
     pub(crate) fn hides_enabled_bug(&self, context: &ProtocolContext) -> bool {
         !self.shows_concept(HideableConcept::RuleChanges) && !context.is_correct_paxos()
     }
@@ -194,7 +197,8 @@ impl ViewOptions {
         }
     }
 
-    /// Makes the processes and the kind of message of `action` visible.
+    /// Makes the processes that are involved in `action` visible, and also the kind of its message,
+    /// if it has one.
     pub(crate) fn reveal_participants(&mut self, action: &Action) {
         for process in action.involved_processes() {
             self.reveal_process(process);

@@ -37,8 +37,8 @@ impl SafetyStatus {
         if let Some(conflict) = conflicts.min_by_key(is_between_replicas) {
             return Self::AgreementViolated(conflict);
         }
-        // The first violation is reported. Later ones follow from it, and may first appear in a
-        // step that did nothing wrong.
+        // Report the first violation. Later violations follow from it, and may first appear in a
+        // step that is itself correct.
         match state.monitor.first_violated_invariant() {
             None => Self::Holds,
             Some(first) if violations.is_empty() => Self::ViolatedEarlier(first),

@@ -12,8 +12,9 @@ use crate::engine::protocol::{
 };
 
 impl LeaderStepNarrator<'_> {
-    /// Describes the step that took `branch`. Returns `None` if that is left to another branch of
-    /// the same step: for example, `P2bCounted` also describes the `P2bQuorum` that follows it.
+    /// Describes the step that took `branch`. Returns `None` if another branch of the same step
+    /// provides the description. For example, `P2bCounted` also describes the `P2bQuorum` that
+    /// follows it.
     pub(super) fn describe_commander_branch(
         self,
         branch: CommanderBranch,

@@ -148,7 +148,8 @@ impl<'a> LeaderStepNarrator<'a> {
         };
         let is_rejection = self.delivered_message().is_some_and(Message::is_rejection);
         let reply = if is_rejection { "rejection" } else { noun };
-        // A leader that stays active despite a rejection would otherwise look like a bug.
+        // Explain why an active leader ignores a rejection, because that would otherwise look like
+        // a bug.
         let reason = if is_rejection && phase == Phase::One && self.before.active {
             "it has already finished phase 1"
         } else {
@@ -239,7 +240,8 @@ impl<'a> LeaderStepNarrator<'a> {
         }
         let shows_p1a = !view.hidden_messages.contains(&MessageKind::P1a);
         let new_ballot = step.started_election_ballot().filter(|_| shows_p1a);
-        // If several acceptors have rejected the ballot, a preemption may seem to take a quorum.
+        // If other rejections are on screen, say that one is enough. The user might otherwise think
+        // that a preemption requires a quorum of rejections.
         let mut others = step.after.world.higher_replies_to(self.before.ballot_num);
         let has_other_rejections = others.any(|rejection| view.shows_message(rejection));
         let ending = match (new_ballot, has_other_rejections) {
@@ -387,7 +389,8 @@ fn is_already_preempted(leader: &Leader, by: Ballot) -> bool {
 /// How important a branch is for the description of its step, from least to most.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum NarrationPrecedence {
-    /// Part of another branch's work, or an `adopted` or `preempted` that says nothing new.
+    /// The branch is part of another branch's work, or handles an `adopted` or `preempted` message
+    /// that tells the leader nothing new.
     Minor,
     /// The direct response to the step's input.
     Ordinary,

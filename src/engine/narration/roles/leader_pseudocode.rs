@@ -1,4 +1,5 @@
-//! The leader's pseudocode (Figure 7 of the paper), and the lines of it that each branch runs.
+//! The leader's pseudocode (Figure 7 of the paper), and the lines that each branch of the leader's
+//! handlers runs.
 
 use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::protocol::{Ballot, CommandId, Leader, LeaderBranch, OnPreempted, PValue, Slot};

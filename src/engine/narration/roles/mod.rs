@@ -1,8 +1,8 @@
 //! Each role's steps, as sentences and as pseudocode. The files match those of `protocol/roles`.
 //!
-//! A step records each *branch* that its handlers took, such as `P1aAdopt`. Each file turns its
-//! role's branches into sentences, and into the lines of pseudocode that ran. The leader has two
-//! more files, for its takeovers and its pseudocode.
+//! A step records each [branch](crate::engine::protocol::HandlerBranch) that its handlers took,
+//! such as `P1aAdopt`. Each file turns its role's branches into sentences, and into the lines of
+//! pseudocode that ran. The leader has two more files, for its takeovers and its pseudocode.
 
 pub(super) mod acceptor;
 pub(super) mod client;

@@ -209,7 +209,7 @@ impl<'a> ReplicaStepNarrator<'a> {
             let learns = format!("{id} learns the decision for slot {slot}");
             first_fitting_narration([format!("{learns} and {performs}."), short])
         } else {
-            // Leaves room for a sentence about the new proposals.
+            // Leave room for a sentence about the new proposals.
             short
         };
         let summary = format!("{id} performs {}", self.format_performed_commands());
@@ -371,7 +371,8 @@ pub(crate) fn trace_branch(
             );
             trace_slot_passed_over(trace, before, after);
             trace.record_condition(&UNDECIDED_CHECK, true, trace.format_slot_entry(slot, None));
-            // A page rarely has room for the body of `propose()`, so its call shows the result too.
+            // Annotate the call of `propose()` with the result too, because a lesson's page rarely
+            // has room for the function's body.
             for call in [&QUEUE_REQUEST, &CALL_PROPOSE] {
                 if trace.first_execution_index(call).is_some() {
                     trace.record_with_values(call, format!("{} for slot {slot}", name(command)));
@@ -450,7 +451,7 @@ fn trace_decision(trace: &mut PseudocodeTrace<'_>, before: &Replica) {
     }
 }
 
-/// Records the first slot that `propose()` passes over because it is decided, if there is one.
+/// Records the first slot that `propose()` skips because it is already decided, if there is one.
 fn trace_slot_passed_over(trace: &mut PseudocodeTrace<'_>, before: &Replica, after: &Replica) {
     let mut passed = (before.slot_in.0..after.slot_in.0).map(Slot);
     if let Some(slot) = passed.find(|slot| after.decisions.contains_key(slot)) {

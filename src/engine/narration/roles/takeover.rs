@@ -41,8 +41,8 @@ impl Takeover {
                 HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) => {
                     proposals.push((pvalue.slot, pvalue.command));
                 }
-                // A buggy leader may pick the wrong pvalue, so only in correct Paxos does its pick
-                // count as forced.
+                // The leader's pick counts as forced only in correct Paxos, because a buggy leader
+                // may pick the wrong pvalue.
                 HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own })
                     if step.after.world.context().is_correct_paxos() =>
                 {
@@ -65,8 +65,9 @@ impl Takeover {
             .filter(|proposal| proposal.own_command != Some(proposal.highest_vote.command))
     }
 
-    /// Returns the forced proposal that the narration singles out: the last one that replaces the
-    /// leader's own proposal, or else the only one that is new to the leader.
+    /// Returns the forced proposal that the narration should focus on. That is the last one that
+    /// replaces a proposal of the leader's own. If there is no such proposal, but exactly one is
+    /// new to the leader, returns that one.
     fn proposal_to_narrate(&self) -> Option<ForcedProposal> {
         let replacement = self
             .forced_and_new_to_leader()
@@ -86,8 +87,8 @@ impl Takeover {
 /// If `step` is a takeover of several slots, returns the details that its narration omits:
 /// `Slots 1 and 3 look free. In slot 4, B (1.1) beats C (0.0).`
 ///
-/// The note may also list the forced proposals that the narration doesn't mention. They come last:
-/// the screen may cut off the end of the note, and it shows the leader's `proposals` anyway.
+/// The note may also list the forced proposals that the narration doesn't mention. They come last,
+/// because the screen may cut off the end of the note and shows the leader's `proposals` anyway.
 pub(crate) fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     let takeover = Takeover::of(step);
     let ProcessId::Leader(id) = step.action.envelope()?.to else {
@@ -125,8 +126,8 @@ pub(crate) fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     Some(first_fitting_narration(notes))
 }
 
-/// Says for which of `slots` phase 1 has reported no vote. The leader is free to propose anything
-/// there, but a higher ballot may have filled them since.
+/// Names those of `slots` for which phase 1 has reported no vote. The leader may propose any
+/// command for them. They only "look" free, because a higher ballot may have filled them since.
 fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Option<String> {
     let reported: BTreeSet<_> =
         takeover.forced.iter().map(|proposal| proposal.highest_vote.slot).collect();
@@ -140,8 +141,8 @@ fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Opti
     })
 }
 
-/// Returns the highest reported vote with the slot of `winner` but another command. `step` is the
-/// step that completes the leader's phase 1.
+/// Returns the highest reported vote that is for the same slot as `winner` but for a different
+/// command. `step` is the step that completes the leader's phase 1.
 pub(crate) fn highest_competing_vote(step: &Step, winner: PValue) -> Option<PValue> {
     reported_votes(step, winner.slot).into_iter().rfind(|vote| vote.command != winner.command)
 }
@@ -216,8 +217,8 @@ impl LeaderStepNarrator<'_> {
                 format!("{reported}, its own proposal."),
             ]);
         }
-        // Don't list these as all that phase 1 reported. It may also report votes for the slots of
-        // another configuration, which has yet to adopt the ballot.
+        // The sentence must not claim that phase 1 reported only these commands. It may also have
+        // reported votes for the slots of another configuration, which has yet to adopt the ballot.
         let verb = match takeover.forced_and_new_to_leader().next() {
             Some(_) => "must propose",
             None => "keeps",
@@ -257,13 +258,13 @@ impl LeaderStepNarrator<'_> {
         ])
     }
 
-    /// Returns an acceptor whose promise for `ballot` has told the leader of `pvalue`, or `None` if
-    /// the step doesn't show which one did.
+    /// Returns an acceptor that reported `pvalue` in its promise for `ballot`, or `None` if the
+    /// step doesn't show which acceptor did.
     ///
-    /// The sender of the `p1b` just delivered comes first, because that message is on screen. A
-    /// scout doesn't record who reported what, and a voter may have lost its disk or voted after
-    /// it promised. So the sender of an earlier `p1b` is named only if it is the sole voter for
-    /// `pvalue` among the acceptors that the scout had counted.
+    /// The sender of the `p1b` that was just delivered is preferred, because that message is on
+    /// screen. A scout doesn't record who reported what, and a voter may have lost its disk or
+    /// voted after it promised. So the sender of an earlier `p1b` is named only if it is the sole
+    /// voter for `pvalue` among the acceptors that the scout had counted.
     fn reporter_of(self, ballot: Ballot, pvalue: PValue) -> Option<AcceptorId> {
         let (sender, _) = self.step.delivered_reply()?;
         if self.delivered_message()?.reported_pvalues()?.contains(&pvalue) {
