@@ -59,8 +59,8 @@ pub(crate) fn first_that_fits(
     text
 }
 
-/// Shortens `text` to at most `width` columns, ending it with `…` if anything is left out. That `…`
-/// remains even if `width` is 0.
+/// Shortens `text` to at most `width` columns, ending it with `…` if anything is left out. The `…`
+/// is added even if `width` is 0.
 pub fn truncate(text: &str, width: impl Into<usize>) -> String {
     let width = width.into();
     if text.width() <= width {

@@ -33,7 +33,7 @@ macro_rules! bugs {
             /// All bugs, in declaration order.
             pub const ALL: &[Self] = &[$(Self::$bug),+];
 
-            /// Returns the group of bugs with a similar cause and the same harm.
+            /// Returns the group that this bug belongs to.
             pub const fn group(self) -> BugGroup {
                 match self { $(Self::$bug => BugGroup::$group),+ }
             }
@@ -309,7 +309,7 @@ impl Bug {
     }
 }
 
-/// Bugs with a similar cause and the same harm. `Display` names the harm, as in
+/// A group of bugs that have a similar cause and do the same harm. `Display` names the harm, as in
 /// `Breaks agreement: crashes`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Display)]
 pub enum BugGroup {

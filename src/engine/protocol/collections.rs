@@ -232,8 +232,8 @@ impl<'a, T: Ord> IntoIterator for &'a SharedSet<T> {
 
 /// A list that only grows, and whose clones share memory.
 ///
-/// It is a map by index, because `imbl` skips shared memory when it compares two maps, but not
-/// when it compares two vectors.
+/// It is stored as a map from index to element. When `imbl` compares two maps, it skips the memory
+/// that they share, but it doesn't do that for two vectors.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct SharedList<T>(SharedMap<usize, T>);
 

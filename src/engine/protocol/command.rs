@@ -86,7 +86,8 @@ pub enum Op {
         /// The suffix to append.
         value: String,
     },
-    /// Sets a key, unless it has a value already. The lessons sell a seat with it.
+    /// Sets a key, unless the key already has a value. The lessons use this operation to sell a
+    /// seat.
     Buy {
         /// The key to take, such as a seat.
         key: String,

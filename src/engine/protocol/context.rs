@@ -157,7 +157,7 @@ impl ProtocolContext {
     /// Returns an empty tally of the quorum that `phase` needs in `configuration`.
     ///
     /// The quorum is a majority unless an option sets another size, as in Flexible Paxos. Injected
-    /// bugs have no effect on it, although they may make a leader wait for another quorum.
+    /// bugs don't affect the result, although they may make a leader wait for a different quorum.
     pub fn quorum(&self, phase: Phase, configuration: Configuration) -> QuorumTally {
         let members = self.acceptors_of(configuration);
         let size = match phase {

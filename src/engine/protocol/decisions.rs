@@ -67,7 +67,8 @@ mod tests {
         assert_eq!(decisions.first_slot_of(b), Some(Slot(2)));
     }
 
-    /// The model checker stores only the hash of a state, and would skip one of the two.
+    /// The model checker stores only the hash of each state. If two states had the same hash, it
+    /// would skip one of them.
     #[test]
     fn different_decisions_have_different_hashes() {
         let [with_a, with_b] = [0, 1].map(|index| {

@@ -1,6 +1,6 @@
 //! The implementation of the deliberate [`Bug`]s, kept apart so that the roles stay correct.
 //!
-//! An *interceptor* is a function, named after its bug, that stands between the network and the
+//! An *interceptor* is a function, named after its bug, that sits between the network and the
 //! correct handler. It can tamper with the message or the state, call [`Delivery::proceed`], and
 //! then tamper with the result. If several bugs are enabled, a message passes through them in the
 //! order of the variants of [`Bug`].

@@ -104,7 +104,8 @@ pub struct ParseNameError {
     pub example: &'static str,
 }
 
-/// Parses a number that is written the way it would be displayed, so not `01` or `+1`.
+/// Parses a number, but only if it is written the way it would be displayed. For example, `01` and
+/// `+1` are rejected.
 pub(super) fn parse_canonical_number<N: FromStr + ToString>(digits: &str) -> Option<N> {
     let number: N = digits.parse().ok()?;
     (number.to_string() == digits).then_some(number)

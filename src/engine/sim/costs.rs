@@ -154,7 +154,9 @@ impl RunCosts {
                 cost.record_start_time(now);
                 cost.proposed_at.get_or_insert(now);
             }
-            // The old leader's decision may be on its way, and then the command waits for nothing.
+            // A command that a new leader proposes on becoming active has waited for the election.
+            // That is not so if a replica already knows the slot's decision, or if the decision is
+            // in flight.
             HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })
                 if step.handler_branches().any(is_adoption)
                     && !is_decision_known_or_in_flight(&step.before.world, pvalue.slot) =>

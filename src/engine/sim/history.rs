@@ -121,7 +121,8 @@ impl History {
             ) => {
                 self.skipped_slots.insert((replica, slot));
             }
-            // A replica that lost its `slot_out` comes to the slot again, perhaps with a bug.
+            // A replica that lost its `slot_out` processes the slot again. If a bug has been turned
+            // on since, the replica may now perform the command that it skipped before.
             (
                 ProcessId::Replica(replica),
                 HandlerBranch::Replica(ReplicaBranch::Perform { slot, .. }),
@@ -240,7 +241,8 @@ impl History {
             .map(|(configuration, _)| *configuration)
     }
 
-    /// Returns `true` if `replica` skipped `slot` as a duplicate when it last came to that slot.
+    /// Returns `true` if `replica` skipped `slot` as a duplicate the last time that it processed
+    /// that slot.
     pub(crate) fn has_skipped(&self, replica: ReplicaId, slot: Slot) -> bool {
         self.skipped_slots.contains(&(replica, slot))
     }

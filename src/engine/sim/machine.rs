@@ -1,6 +1,4 @@
-//! Machines: the units that crash, restart and are partitioned. A machine runs either one process
-//! or, if the cluster is *colocated*, a replica, a leader and an acceptor. A machine with all three
-//! is a *server*.
+//! The [`Machine`]s on which a cluster's processes run.
 
 use std::fmt;
 use std::str::FromStr;
@@ -9,7 +7,13 @@ use crate::engine::protocol::{
     AcceptorId, Cluster, LeaderId, ParseNameError, ProcessId, ReplicaId, ServerId,
 };
 
-/// A machine. All processes on it crash and restart together.
+/// A *machine* is the unit that crashes, restarts or is cut off by a partition. Such a fault
+/// affects all the processes on the machine together.
+///
+/// Normally, each process has a machine of its own, which goes by the name of the process, such as
+/// `A0`. In a [colocated](Cluster::is_colocated) cluster, the replica, the leader and the acceptor
+/// with the same index share a machine. That kind of machine is called a *server*, and has a name
+/// such as `S0`. A client always has a machine of its own.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Machine {
     /// A machine that runs a single process.
@@ -40,8 +44,8 @@ impl Machine {
         machines.into_iter()
     }
 
-    /// Returns the processes on this machine. The leader is last, which is where a restart looks
-    /// for it.
+    /// Returns the processes on this machine. A server's leader comes last. The code that restarts
+    /// a machine relies on that order.
     pub fn processes(self) -> impl Iterator<Item = ProcessId> {
         let all = match self {
             Self::Process(process) => [Some(process), None, None],

@@ -5,8 +5,9 @@
 //! [`World::enabled_actions`] lists the possible [`Action`]s, and [`State::apply`] applies one.
 //! [`State::step`] does the same to a copy, and returns both states as a [`Step`].
 //!
-//! A *run* is a sequence of steps. Nothing happens on its own: the caller picks every action. In
-//! *timed mode*, a [`Clock`] proposes the actions, in virtual time.
+//! Nothing happens on its own: the caller picks every action of a
+//! [run](crate::engine::timeline::RunTree). In *timed mode*, a [`Clock`] proposes the actions, in
+//! virtual time.
 //!
 //! The simulation is deterministic: it does no I/O and reads no real clock, and its only randomness
 //! is the seeded [`rng::Rng`].

@@ -94,11 +94,12 @@ pub(crate) fn pick_rival(world: &World, target: LeaderId) -> Result<LeaderId, Ca
 }
 
 /// Returns `candidates` in the order in which they should get the `p1a` of `scout`. Only the first
-/// ones, which would complete its quorum, change places.
+/// few candidates are reordered: as many as the scout needs to complete its quorum.
 ///
-/// Of those, the acceptor with the latest vote comes last, so that a single step shows both its
-/// report and the effect on the leader's proposal. Among equal votes, the lowest id comes last: it
-/// is drawn leftmost, where its reply crosses none of the `p2a` messages that follow.
+/// Among those candidates, the acceptor with the latest vote comes last, so that a single step
+/// shows both its report and the effect on the leader's proposal. If several acceptors have that
+/// vote, the one with the lowest id comes last. It is drawn leftmost, where its reply crosses none
+/// of the `p2a` messages that follow.
 pub(crate) fn in_order_to_ask(
     world: &World,
     scout: &Scout,

@@ -1,7 +1,8 @@
 //! A seeded random number generator: `SplitMix64` (Steele, Lea and Flood, 2014).
 //!
-//! A seed must produce the same run in every version of Paxoscope. So only the raw bits come from a
-//! library, whose way of picking from a range may change between releases.
+//! A seed must produce the same run in every version of Paxoscope. We therefore take only the raw
+//! bits from a library, because its way of picking a number from a range may change between
+//! releases.
 
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};

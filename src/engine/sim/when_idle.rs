@@ -56,8 +56,9 @@ pub(crate) fn election_step_if_leaderless(
 /// Returns `true` if a retransmission can end `wait`, even while some acceptors have yet to get the
 /// `p1a` that they missed.
 fn ends_by_retransmission_alone(world: &World, wait: &WaitForReply) -> bool {
-    // With `Exit`, one rejection by such an acceptor would make a commander exit. With a bug, the
-    // other acceptors may never reply, and the retransmissions would then go on forever.
+    // With `Exit`, one rejection by an acceptor that missed the `p1a` would make a commander exit.
+    // With a bug, the other acceptors may never reply, and the retransmissions would then go on
+    // forever.
     let options = &world.context().options;
     if options.lower_p2b == OnLowerP2b::Exit || !options.bugs.is_empty() {
         return false;
@@ -71,9 +72,9 @@ fn ends_by_retransmission_alone(world: &World, wait: &WaitForReply) -> bool {
     }
 }
 
-/// Returns `true` if the commander of `pvalue` can do without the acceptors that missed its
-/// leader's `p1a`. The other acceptors that it reaches then either complete its quorum or preempt
-/// the leader.
+/// Returns `true` if the commander of `pvalue` can finish without the acceptors that missed its
+/// leader's `p1a`. That is the case if the other acceptors that it can reach will either complete
+/// its quorum or preempt the leader.
 fn has_quorum_without_missed_p1a(world: &World, pvalue: PValue) -> bool {
     let leader = pvalue.ballot.leader;
     let Some(commander) = world.leader_state(leader).commanders.get(&pvalue) else {
@@ -83,7 +84,7 @@ fn has_quorum_without_missed_p1a(world: &World, pvalue: PValue) -> bool {
         !world.can_exchange_messages(leader, id) || world.promised_ballot(id) < Some(pvalue.ballot)
     });
     // A change of the options may have shrunk the quorum to the votes already counted. The
-    // commander still needs one more vote, because only then does it check the quorum again.
+    // commander still needs one more vote, because it checks its quorum only when a vote arrives.
     let can_get_reply = of_no_help != commander.waitfor;
     let quorum = commander.quorum(world.context());
     can_get_reply && quorum.with_replies_from_all_except(of_no_help).is_reached()

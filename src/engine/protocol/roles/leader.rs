@@ -35,7 +35,8 @@ pub struct Leader {
     /// ballot.
     pub has_scouted: bool,
     /// The highest ballot that has preempted `ballot_num`. The leader pings that ballot's owner,
-    /// its *rival*, to find out when the rival fails. Its own next election clears this.
+    /// its *rival*, to find out when the rival fails. The field is cleared when the leader starts
+    /// its next election.
     pub preempted_by: Option<Ballot>,
     /// The decisions that the leader's commanders have sent, kept in case a replica missed one.
     pub decisions: SharedMap<Slot, CommandId>,

@@ -489,7 +489,8 @@ impl IncrementalCheck<'_> {
     }
 
     /// Returns `true` if the step may clear a violation in a slot that it didn't change. A new
-    /// promise can clear an `UnsafeProposal` by shutting out the lower ballot.
+    /// promise can clear an `UnsafeProposal`, because the acceptor can then no longer vote in the
+    /// lower ballot.
     fn may_clear_violations(&self) -> bool {
         let (before, after) = (self.before.world, self.after.world);
         zip(before.acceptors(), after.acceptors())

@@ -134,7 +134,8 @@ impl IncorrectStep {
     }
 }
 
-/// Lets `tamper` make an incorrect step from `state`, and returns the violations that begin with it.
+/// Lets `tamper` make an incorrect step from `state`, and returns the violations that are new in
+/// that step.
 fn violations_after(state: &State, tamper: impl FnOnce(&mut IncorrectStep)) -> Vec<Violation> {
     let mut step = IncorrectStep { after: state.world.clone(), events: Vec::new() };
     tamper(&mut step);

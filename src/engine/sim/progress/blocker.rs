@@ -1,7 +1,8 @@
-//! Finds what may keep a new command from being decided, even if only with unlucky timing.
+//! Finds what may keep a new command from being decided, including risks that depend on unlucky
+//! timing.
 //!
-//! A new command has these requirements: a running leader, quorums that the leader reaches, a
-//! replica that reaches the leader, and a client that reaches the replica.
+//! A new command needs a running leader, quorums that the leader can reach, a replica that can
+//! reach the leader, and a client that can reach the replica.
 
 use itertools::{Itertools, iproduct};
 
@@ -41,9 +42,9 @@ pub enum NewCommandBlocker {
     DefersToBlockedLeader(LeaderId, LeaderId, Box<Self>),
     /// These leaders may keep preempting each other.
     CompetingLeaders(LeaderId, LeaderId),
-    /// A rule that progress needs is turned off: by a bug, by a field that is missing from stable
-    /// storage, or by the option `lower_p2b: exit`, with which a commander gives up on seeing a
-    /// lower ballot in a `p2b`.
+    /// A rule that progress depends on is turned off. The cause is a bug, a field that is missing
+    /// from stable storage, or the option `lower_p2b: exit`, which makes a commander exit when a
+    /// `p2b` has a lower ballot.
     LivenessRuleDisabled,
 }
 
@@ -73,8 +74,8 @@ impl NewCommandBlocker {
         }
         let deferral_risk = iproduct!(&unblocked, &blocked)
             .filter(|(leader, (rival, _))| futures.world.can_exchange_messages(leader.id, rival.id))
-            // A rival that has just restarted ignores pings, so it is not the one to blame while
-            // another answers them.
+            // Prefer to blame a rival that answers the leader's pings. A rival that has just
+            // restarted ignores them.
             .max_by_key(|(leader, (rival, _))| {
                 (answers_pings_of(futures.world, rival, leader), rival.is_active_or_campaigning())
             })
@@ -164,7 +165,8 @@ fn check_leader(futures: &PossibleFutures<'_>, leader: &Leader) -> Result<(), Ne
     futures
         .undecided_proposals(leader)
         .try_for_each(|pvalue| check_proposal(futures, leader, pvalue))?;
-    // A switch to acceptors that are down may be decided ahead of the new command.
+    // A pending reconfiguration may be decided before the new command, so the leader must also be
+    // able to reach the new acceptors.
     futures
         .requested_configurations()
         .try_for_each(|configuration| check_quorums(futures, leader, configuration))
@@ -212,8 +214,8 @@ fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlock
     if !world.cluster().clients().any(|client| world.can_exchange_messages(client, replica.id)) {
         return Err(NewCommandBlocker::NoClient(replica.id));
     }
-    // The replica has lost `slot_out` in a crash, but kept `decisions`. It performs them only when
-    // another decision arrives, and until then they may fill its window.
+    // In this case, the replica has lost `slot_out` in a crash but kept `decisions`. It performs
+    // those decisions only when another one arrives, and until then they may fill its window.
     if replica.decisions.contains_key(&replica.slot_out) {
         return Err(NewCommandBlocker::LivenessRuleDisabled);
     }

@@ -16,10 +16,10 @@
 //! The [`Clock`] of timed mode ignores the verdict, so tests can use timed runs as an independent
 //! check.
 //!
-//! A verdict may name a [`NewCommandBlocker`]: what would stop a command that nobody has submitted
-//! yet. When a run comes to a halt, the user is told of that blocker if it is
-//! [structural](ProgressVerdict::structural_blocker), such as a missing quorum. Otherwise they are
-//! told which reply the work under way is waiting for: see [`WaitForReply`](super::WaitForReply).
+//! A verdict may name a [`NewCommandBlocker`], which is what would stop a command that nobody has
+//! submitted yet. When a run comes to a halt, the user is told about that blocker if it is
+//! [structural](ProgressVerdict::structural_blocker), such as a missing quorum. Otherwise the user
+//! is told which reply a process is waiting for: see [`WaitForReply`](super::WaitForReply).
 
 mod blocker;
 mod possibilities;
@@ -61,8 +61,8 @@ impl ProgressVerdict {
         }
     }
 
-    /// Returns `true` if a leader may still decide a slot for which a process holds a proposal or a
-    /// vote, without a new command. That can happen even in a cluster that is stuck.
+    /// Returns `true` if, without any new command, a leader may still decide a slot that already
+    /// has a proposal or a vote. That can happen even in a cluster that is stuck.
     pub fn may_finish_open_slot(state: &State, clock: Option<&Clock>) -> bool {
         PossibleFutures::new(state, clock).may_finish_open_slot()
     }
@@ -88,15 +88,16 @@ impl ProgressVerdict {
 /// restart machines, heal the network, turn bugs off or start an election.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Repair {
-    /// Any one of these is enough.
+    /// Any one of these actions is enough.
     AnyOf(Vec<Action>),
-    /// These are enough together, and each is necessary.
+    /// These actions are enough together, and each is necessary.
     AllOf(Vec<Action>),
 }
 
 impl Repair {
-    /// Tries the repairs on copies of `state`. Returns `None` if nothing blocks a new command, if
-    /// the blocker is a matter of luck, or if no repair helps.
+    /// Finds the repair that `state` needs, by trying the possible actions on copies of it. Returns
+    /// `None` if nothing blocks a new command, if the blocker is a matter of luck, or if no repair
+    /// helps.
     pub fn find(state: &State, clock: Option<&Clock>) -> Option<Self> {
         if is_unblocked_after(state, clock, &[]) {
             return None;

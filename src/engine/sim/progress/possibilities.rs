@@ -1,9 +1,10 @@
 //! What may still happen in a cluster if nothing else fails and nothing is repaired.
 //!
-//! When in doubt, the `may_*` methods return `true`, so only their `false` is certain. A slot is
-//! *open* until a decision has been sent for it. A leader's *rivals* are the other leaders. A
-//! leader is *campaigning* while it is in phase 1 and has not been preempted, and *idle* if it has
-//! begun no election since it last started.
+//! When in doubt, the `may_*` methods return `true`, so only a result of `false` is certain.
+//!
+//! A slot is *open* until a decision has been sent for it. A leader's *rivals* are the other
+//! leaders. A leader is *campaigning* while it is in phase 1 and has not been preempted, and *idle*
+//! if it has begun no election since it last started.
 
 use itertools::{Itertools, chain};
 
@@ -47,8 +48,8 @@ impl<'a> PossibleFutures<'a> {
     pub(super) fn requested_configurations(&self) -> impl Iterator<Item = Configuration> {
         let replica = self.world.most_advanced_replica();
         let context = self.world.context();
-        // A client that crashes forgets its pending request, but a replica may still propose it. So
-        // this looks at all reconfigurations that were ever submitted, and not at the clients.
+        // Look at all reconfigurations that were ever submitted, and not at the clients' pending
+        // requests. A client that crashes forgets its request, but a replica may still propose it.
         context.reconfigurations().iter().filter_map(move |&command| {
             let configuration = context.configuration_installed_by(self.slot_out, command)?;
             replica.earlier_slot_deciding(self.slot_out, command).is_none().then_some(configuration)

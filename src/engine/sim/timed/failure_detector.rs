@@ -114,7 +114,8 @@ impl FailureDetectors {
             // One ballot for each leader to ping: the rival, or all the others if no rival is
             // known. A cluster's only leader has nobody to ping.
             let monitored = world.leader_state(leader).monitored_ballots(world.context());
-            // A leader that retries at once has waited for nobody, so that is no timeout either.
+            // A leader that has nobody to ping, or that retries at once, is not waiting for a pong.
+            // Its action is therefore a plain election, and not a timeout.
             if monitored.is_empty() || timeout.is_zero() {
                 return Some((deadline, Action::StartElection(leader)));
             }

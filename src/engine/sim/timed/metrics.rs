@@ -165,7 +165,8 @@ pub struct Metrics {
     /// The time of the last step.
     now: Duration,
     cluster: Cluster,
-    /// The partition after the last step. It tells whether the next one cuts or restores links.
+    /// The partition after the last step. The next partition is compared with it, to find out
+    /// whether links are cut or restored.
     partition: Option<Partition>,
     /// The submission time of each command that is not yet complete.
     submission_times: OrdMap<CommandId, Duration>,

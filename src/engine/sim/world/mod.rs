@@ -271,7 +271,8 @@ impl World {
         }
     }
 
-    /// Returns the replies in flight that reject `ballot` for a higher one.
+    /// Returns the replies in flight that reject `ballot` because their acceptor has adopted a
+    /// higher one.
     pub(crate) fn higher_replies_to(&self, ballot: Ballot) -> impl Iterator<Item = &Envelope> {
         let replies = self.cluster().acceptors().flat_map(move |acceptor| {
             self.network().messages_on_link(acceptor.into(), ballot.leader.into())
