@@ -1,7 +1,8 @@
 //! The time and memory that it takes to page through `costs`, the lesson with the largest plots:
 //! `cargo bench -p paxoscope-benches --bench lesson`.
 //!
-//! Peak memory belongs to the whole process, so this is a single pass, and not a Divan benchmark.
+//! Peak memory can be measured only for the whole process, so this program goes through the lesson
+//! once instead of using Divan.
 
 #![allow(clippy::expect_used, missing_docs)]
 

@@ -160,7 +160,8 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
         let setup = Scenario::parse("", &scenario).unwrap();
         let mut run = run_from_scenario(&setup).unwrap();
         run.jump_to_end();
-        // A label on a wire names no ends, so equal messages can only be counted.
+        // A label on a wire doesn't name its sender or receiver. Messages with the same text can't
+        // be told apart, so count them.
         let messages = run.world().network().all_copies();
         for (message, count) in messages.counts_by(|Envelope { message, .. }| message.to_string()) {
             assert_eq!(text.matches(&message).count(), count, "{message}:\n{text}");

@@ -122,7 +122,7 @@ fn handout_is_not_written_under_the_name_of_another_format() {
     }
 }
 
-/// The commands that replace a file, each with the name of such a file.
+/// The commands that may overwrite their output file, each with a name for that file.
 const REGENERATING_COMMANDS: [(&str, &str); 2] =
     [("handout deck.ron", "plan.html"), ("export deck.ron --view screen", "figure.svg")];
 

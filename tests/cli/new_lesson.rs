@@ -2,7 +2,7 @@
 //! file.
 //!
 //! The tests record runs with these keys: `C` attaches a caption to the current step, `c` crashes a
-//! node, `>` goes to the next milestone (such as an election won), and `v` sets up a takeover
+//! node, `>` runs to the next notable step (such as an election result), and `v` sets up a takeover
 //! between leaders with rival commands.
 
 use std::collections::BTreeSet;

@@ -35,7 +35,7 @@ pub(crate) fn schedule_seed() -> impl Strategy<Value = u64> {
 }
 
 /// Generates a cluster that runs a correct variant of Paxos. Half of the time, it has flexible
-/// quorums that barely intersect.
+/// quorums that are just large enough to intersect.
 pub(crate) fn correct_setup() -> impl Strategy<Value = Setup> {
     let parts = (cluster(), correct_options(), prop::option::of(0..5_u32));
     parts.prop_map(|(cluster, mut options, offset)| {

@@ -10,7 +10,7 @@ use paxoscope::engine::syntax::format_action;
 
 use super::protocol::run::Run;
 
-/// Returns the value of `subject` in the table's notation.
+/// Returns the value of `subject` in the notation of `rule_cases.txt`.
 fn observe(run: &Run, clock: Option<&Clock>, subject: &str) -> String {
     let (state, world) = (&run.state, &run.state.world);
     if let Some((process, name)) = subject.split_once('.') {
@@ -100,7 +100,7 @@ fn every_rule_case_holds() {
     assert!(!cases.is_empty());
     let mut failures = Vec::new();
     for (name, lines) in cases {
-        // A mistyped line panics, and the report should still name its case.
+        // A mistyped line causes a panic. Catch it, so that the report still names the case.
         let outcome = std::panic::catch_unwind(|| check(lines));
         if let Err(error) = outcome.unwrap_or_else(|_| Err("it panicked".to_owned())) {
             failures.push(format!("{name}\n  {error}"));

@@ -1,5 +1,5 @@
 //! Tests of the FAQ, a lesson with one page per entry. If an entry claims that something cannot
-//! happen, the model checker searches for it. A frame is what is shown between two key presses.
+//! happen, the model checker searches for it.
 
 use std::collections::BTreeSet;
 

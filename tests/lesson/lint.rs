@@ -1,5 +1,5 @@
 //! Lints for the built-in lessons: long texts, unexplained terms, guessable answers, tasks that one
-//! repeated key solves, and so on. A frame is what a lesson shows between two key presses.
+//! repeated key solves, and so on.
 
 use std::collections::BTreeSet;
 

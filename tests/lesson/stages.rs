@@ -1,5 +1,5 @@
 //! A lesson page of kind `Demo` can have `stages`, which continue it with more text and actions.
-//! Each stage is one frame, so it takes one key press.
+//! Each stage takes one key press.
 
 use std::sync::Arc;
 

@@ -254,7 +254,8 @@ fn task_that_needs_a_message_without_a_number_key_is_rejected() {
     assert!(error.contains("` has no digit, because"), "{error}");
 }
 
-/// Asserts that the first error in a page with `fields` is at the `^` in them, and has `advice`.
+/// Asserts that a page with `fields` has an error whose message contains `advice`. A `^` in
+/// `fields` marks where the first error must be.
 #[track_caller]
 pub(super) fn assert_advice_at_caret(fields: &str, advice: &str) {
     let source = lesson_source(&format!("pages: [\nPage(title: \"T\", {fields}),\n]"));

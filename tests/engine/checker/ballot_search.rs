@@ -203,7 +203,8 @@ fn random_case(seed: u64, acceptors: usize, rng: &mut Rng) -> Case {
     let bugs = rng.pick(Bug::ALL).filter(|_| seed % 4 == 3);
     let bug = bugs.filter(|&&bug| bug != Bug::HalfQuorum || acceptors == 2);
     let mut options = format!("bugs: [{}]", bug.map_or("", |bug| bug.name()));
-    // Of four acceptors, two phase 1 quorums can miss each other, and yet meet every phase 2 quorum.
+    // With four acceptors, two phase 1 quorums can be disjoint, and still intersect every phase 2
+    // quorum.
     let quorums: &[_] = match acceptors {
         4 if seed.is_multiple_of(16) => &[("phase1_quorum: 2, phase2_quorum: 3", 1)],
         _ => &[("phase1_quorum: 1", 10), ("phase2_quorum: 1", 10)],
@@ -613,7 +614,8 @@ fn runs_with_the_same_fingerprint_have_the_same_successors() {
 #[test]
 fn random_runs_with_the_same_fingerprint_have_the_same_successors() {
     let mut pairs = 0;
-    // Regression seeds, for a ballot that only old votes mention, and a command that gets no vote.
+    // These seeds once exposed bugs. They involve a ballot that only old votes mention, and a
+    // command that gets no vote.
     let regression_seeds = [6_000_008, 7_000_409, 7_000_124];
     for seed in crate::seeds(scaled_case_count(12)).chain(regression_seeds) {
         let rng = &mut Rng::new(seed);

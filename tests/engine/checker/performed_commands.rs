@@ -1,5 +1,5 @@
-//! The model checker rules out, without a search, that a performed command is chosen for another
-//! slot. Random runs with faults must never contradict that verdict.
+//! Without a search, the model checker concludes that a command that has been performed can't be
+//! chosen for another slot. Random runs with faults must never contradict that verdict.
 
 use paxoscope::engine::checker::Goal;
 use paxoscope::engine::protocol::{CommandId, Slot};

@@ -476,7 +476,7 @@ fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max
         }
     }
     println!("initial state: {initial:?}\nrandom runs: {later:?}");
-    // Of fewer than 20 cases, 95% would allow no miss at all.
+    // Always allow one miss. With fewer than 20 cases, a threshold of 95% would allow none.
     let is_nearly_all = |part: u64, all: u64| all <= part + (all / 20).max(1);
     assert!(is_nearly_all(initial.built, initial.yes), "{initial:?}");
     for outcomes in [initial, later] {

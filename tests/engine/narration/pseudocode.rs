@@ -165,7 +165,8 @@ fn ballot_text(ballot: Option<Ballot>) -> String {
     ballot.map_or_else(|| "0".to_owned(), |ballot| ballot.to_string())
 }
 
-/// Returns the values in `world` of the names that the receiver of `envelope` uses to handle it.
+/// Returns the variables of the pseudocode that handles `envelope`, by name, with their values in
+/// `world`.
 fn values_in(world: &World, envelope: &Envelope) -> BTreeMap<&'static str, String> {
     let Envelope { from, to, message } = envelope;
     let mut values =
@@ -214,7 +215,7 @@ fn values_beside_the_code_match_the_states_before_and_after_the_step() {
         };
         assert_eq!(code.owner.process, envelope.to);
         // A bug may hand a reply to the scout or commander of another ballot. The other values must
-        // then be those of the ballot that the frame names.
+        // then be those of the ballot that `variables_before` names.
         let mut envelope = envelope.clone();
         let named = code
             .variables_before

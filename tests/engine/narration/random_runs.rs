@@ -32,7 +32,8 @@ fn narration_is_accurate_and_rarely_exceeds_its_width() {
     assert!(lines.len() * 200 <= total, "of {total} lines: {lines:#?}");
 }
 
-/// The screen leaves out the later sentences of a long narration, but has to cut the first.
+/// If a narration is too long, the screen can leave out its later sentences. A first sentence that
+/// is too long would have to be cut off.
 #[test]
 fn first_sentence_fits_with_names_of_five_letters() {
     let names = ["apple", "grape", "lemon", "mango", "melon", "olive", "peach"];
@@ -101,7 +102,7 @@ fn step_is_blamed_on_a_bug_only_if_the_bug_changes_its_outcome() {
                  phase1 L1 A0; deliver L1>A1"
             ),
         );
-        // L1 ignores the votes for A, which does no harm if it wants A anyway.
+        // L1 ignores the votes for A, which does no harm if its own proposal is A anyway.
         let takeover = run.play("deliver A1>L1").unwrap();
         assert_eq!(takeover.replay_without_bugs().is_some(), is_blamed, "{command}");
     }

@@ -1,4 +1,5 @@
-//! Tests of what describes a state: outdated leaders, violations, and the grids of logs and votes.
+//! Tests of the descriptions of a state: outdated leaders, violations, and the grids of logs and
+//! votes.
 
 use paxoscope::engine::narration::{
     LogCell, LogGrid, SafetyStatus, ViewOptions, VoteGrid, describe_violation, outdated_leaders,

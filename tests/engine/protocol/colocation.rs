@@ -1,5 +1,5 @@
-//! Tests of colocated clusters (PMMC section 4.4), in which each server hosts a replica, a leader
-//! and an acceptor.
+//! Tests of colocated clusters (PMMC section 4.4), in which a replica, a leader and an acceptor
+//! share each machine.
 
 use paxoscope::engine::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
 use paxoscope::engine::protocol::OnPreempted;

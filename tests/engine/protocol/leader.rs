@@ -1,4 +1,5 @@
-//! Corners of the leader that take several steps to reach. `handler_cases.txt` has each branch.
+//! Corner cases of the leader that take several steps to reach. `handler_cases.txt` covers the
+//! individual branches of its handlers.
 
 use super::run::Run;
 

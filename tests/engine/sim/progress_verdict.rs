@@ -121,8 +121,9 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
             }
         }
     };
-    // Regression seeds, for wrong verdicts about a bug that counts a reply twice, leaders that only
-    // look idle, a reconfiguration that its last votes complete, and one that is only requested.
+    // These seeds once got a wrong verdict. They involve a bug that counts a reply twice, leaders
+    // that only seem idle, a reconfiguration that needs only its last votes, and a reconfiguration
+    // that has only been requested.
     let regression_seeds = [39_452, 47_257, 73_066, 424, 42_743, 54_442, 1_001_885];
     let counts =
         crate::seeds(crate::scaled_case_count(2_000)).chain(regression_seeds).map(check).counts();
@@ -155,7 +156,7 @@ fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
         {
             let may_finish = ProgressVerdict::may_finish_open_slot(run.state(), None);
             // An open slot may hold a reconfiguration. Once that is in phase 2, the verdict is only
-            // "may stall", and the clients and timers go on.
+            // "may stall", so the clients keep submitting and the timers keep firing.
             let is_in_doubt = is_reconfiguration_in_phase_2(run.state())
                 && matches!(ProgressVerdict::of(run.state(), None), ProgressVerdict::AtRisk(_));
             assert!(

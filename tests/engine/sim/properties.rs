@@ -55,7 +55,8 @@ fn assert_enabled_actions_apply_and_round_trip(world: &World) {
 /// Returns settings under which the test fails if hardly any run makes progress.
 fn config() -> ProptestConfig {
     let mut config = unsampled_cases(8);
-    // With a quorum of all the acceptors, one crash stops a run, so many cases are rejected.
+    // Allow for many rejected cases. If a quorum needs all the acceptors, a single crash stops the
+    // run.
     config.max_global_rejects = 4 * config.cases;
     config
 }

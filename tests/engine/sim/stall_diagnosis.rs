@@ -336,8 +336,9 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
         return None;
     }
     println!("seed {seed}: {}", untimed_stall_reason(run.state()).unwrap());
-    // The schedule submits no command to a stuck cluster, so there may be no waiting process.
-    // It also ends at a slot that a commander has given up on, which is then the stated reason.
+    // The schedule submits no command to a stuck cluster, so there may be no waiting process. The
+    // schedule also stops if a commander has exited without deciding its slot. That slot is then
+    // given as the reason for the stall.
     let progress = ProgressVerdict::of(run.state(), None);
     let stalled_slot = progress.structural_blocker().and_then(NewCommandBlocker::stalled_slot);
     if let Some(slot) = stalled_slot {

@@ -1,4 +1,5 @@
-//! Moving around in a [`RunTree`]: branches, jumps, and jump targets (notable steps, such as elections).
+//! Moving around in a [`RunTree`]: switching branches, jumping, and the notable steps that the user
+//! can jump to, such as elections.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Page Up and Page Down in a task, as a lecturer uses them with a room that calls out moves.
+//! Page Up and Page Down in a task, as a lecturer uses them while the class calls out moves.
 
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{Action, ActionKind};
@@ -22,7 +22,8 @@ fn allowed_moves(tui: &Tui) -> Vec<Action> {
     moves
 }
 
-/// Makes one to five random moves in each built-in task, and calls `check` with their number.
+/// Makes one to five random moves in each built-in task, and calls `check` with the number of moves
+/// made.
 fn after_random_moves(check: impl Fn(&mut Tui, usize)) {
     let mut task_count = 0;
     for seed in crate::seeds(scaled_case_count(5)) {

@@ -1,7 +1,7 @@
 //! A Paxos command has one name, which the screen writes and every parser reads.
 //!
-//! `reach A0 1 X` asks the model checker for a run in which A0 accepts command X in ballot 1. A
-//! *what-if* replays a run in another cluster, without the steps of the processes it removes.
+//! `reach A0 1 X` asks the model checker for a run in which A0 accepts command X in ballot 1.
+//! What-ifs are explained on `Session`.
 
 use std::collections::BTreeSet;
 

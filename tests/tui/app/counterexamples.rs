@@ -1,7 +1,7 @@
 //! Injected bugs and their counterexamples.
 //!
-//! `!` opens the bug menu. `B` opens the enabled bug's *counterexample*, a prepared run that ends
-//! in the bug's *harm*, such as broken agreement. `F` replays the first faulty step without the
+//! `!` opens the bug menu. `B` opens the enabled bug's *counterexample*, a run that ends in the
+//! harm that the bug does, such as broken agreement. `F` replays the first faulty step without the
 //! bug.
 
 use paxoscope::engine::protocol::{Bug, BugGroup, Invariant, Slot};
@@ -64,7 +64,8 @@ fn assert_shows_conflicting_logs(tui: &mut Tui) {
 #[test]
 fn counterexample_that_breaks_agreement_ends_on_conflicting_logs() {
     let mut count = 0;
-    // A slot is collected only once every replica has performed it, so no log can differ there.
+    // Skip `HideGcSlot`, which affects only collected slots. Here a slot is collected only once
+    // every replica has performed it, so the logs can't differ in that slot.
     for bug in Bug::ALL.iter().filter(|&&bug| bug != Bug::HideGcSlot) {
         let mut tui = sandbox();
         tui.enter("!", bug.name()).press("B end");

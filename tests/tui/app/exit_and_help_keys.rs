@@ -1,7 +1,5 @@
 //! Users can find their way without a manual: every screen shows how to leave it and how to get
 //! help, and habits such as `:q`, or `u` for undo, work or point to the right key.
-//!
-//! An *overlay* is a menu, list or prompt that opens over a screen.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
-//! A fault on a slide opens an *experiment*: a copy of the slide's run, in which the user picks the
-//! steps.
+//! Injecting a fault on a slide, which opens an experiment (see `Session`) on a copy of the slide's
+//! run.
 //!
-//! A slide may omit processes, but its experiment must draw every process that the narration (the
+//! A slide may omit processes, but the experiment must draw every process that the narration (the
 //! "Last:" and "Next:" lines) names. Omitted replicas appear as rows of the log grid.
 
 use std::collections::BTreeMap;

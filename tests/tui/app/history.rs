@@ -1,9 +1,7 @@
 //! The rules of a run's history, checked after random keys: going back, replaying, branching,
 //! starting over, reopening, and keys that are refused.
 //!
-//! A *branch* is a path from the start of the run to a step that nothing follows. A *change* is
-//! something that the user did to the run with one key or line, such as a crash. `docs/keys.md`
-//! lists the keys.
+//! Branches and changes are defined on `RunTree`. `docs/keys.md` lists the keys.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -320,7 +318,8 @@ proptest! {
         distance in 1..6_usize,
     ) {
         let mut tui = after(open, &inputs);
-        // Leaving the state gives up any new timing, with which the step would start a branch.
+        // Moving away from the current step discards any timing that was just changed. With a new
+        // timing, taking the same step would start a new branch.
         let branch = current_branch(tui.press("right").repeat("left", distance).run_tree());
         let run = tui.run_tree();
         let Some(action) = run.next_action() else { return Ok(()) };
@@ -367,7 +366,8 @@ proptest! {
             send(&mut tui, input);
             let new = all_branches(tui.run_tree());
             let is_kept = |old: &TimedActions| new.iter().any(|new| new.starts_with(old));
-            // A what-if is another run, and so is the one that `z` starts.
+            // A what-if and `z` each start a new run in a new file, which needn't keep the old
+            // branches.
             prop_assert!(old.iter().all(is_kept) || tui.file() != file);
         }
         send(&mut tui, &Input::JumpToBranch(branch));
@@ -414,12 +414,13 @@ fn keys_that_fail_late() -> Vec<String> {
         format!(
             "> > s enter s enter > o {to_reconfigure}left {on_to_window}{smallest_window}enter"
         ),
-        // A timed run is stuck, but its timers go on.
+        // A timed run is stuck, but its timers keep firing.
         "c A 0 c A 1 t > > > > > >".to_owned(),
     ]
 }
 
-/// Presses `keys`, and returns how many were refused. Asserts that those have changed nothing.
+/// Presses `keys`, and returns how many were refused. Asserts that the refused keys changed
+/// nothing.
 fn count_harmless_refusals(tui: &mut Tui, keys: &str) -> usize {
     let mut refusals = 0;
     for key in keys.split(' ') {
@@ -433,7 +434,8 @@ fn count_harmless_refusals(tui: &mut Tui, keys: &str) -> usize {
     refusals
 }
 
-/// After random input, these keys may all succeed. This shows that they can be refused at all.
+/// After random input, these keys may all succeed. This test makes sure that there is a case in
+/// which they are refused.
 #[test]
 fn keys_that_fail_late_are_refused_in_a_new_sandbox() {
     for keys in keys_that_fail_late() {
@@ -567,8 +569,9 @@ fn assert_subcommands_read(file: &str, run: &RunTree) {
     let has_votes = run.history().last_voted_slot().is_some();
     assert!(votes.code == Some(0) || !has_votes && votes.err.contains("no acceptor has voted"));
 
-    // Read the file, because timed mode that was turned on at a later step, but has taken no step
-    // yet, is not saved. Like Space, a simulation leaves out a change that was undone.
+    // Load the run from the file instead of using `run`. If timed mode was turned on in the middle
+    // of the run and has taken no step yet, it is not saved. Like Space, a simulation leaves out a
+    // change that was undone.
     let saved = run_from_scenario(&Scenario::parse("saved", file).unwrap()).unwrap();
     let mut at_end = saved.with_only_replayed_steps_ahead();
     at_end.jump_to_end();

@@ -1,5 +1,5 @@
 //! The key bindings, the help that is generated from them, and the key bar at the bottom of the
-//! screen. An *overlay* is a menu, list or prompt that opens over a screen.
+//! screen.
 
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::tui::app::Overlay;

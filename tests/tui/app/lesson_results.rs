@@ -1,8 +1,8 @@
 //! The *result*: the screen at the end of a lesson that says how each question and task went.
 //!
 //! End goes to the result, where a digit reopens an exercise and `z` starts the lesson over. `>`
-//! and `<` turn the pages, `H` asks for a hint, and Page Down reveals an answer or a solution's
-//! step.
+//! and `<` turn the pages, `H` asks for a hint, and Page Down reveals an answer or a step of a
+//! solution.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -223,7 +223,7 @@ fn quiz_with_key(right: &str, wrong: &str) -> Arc<Lesson> {
 #[test]
 fn answer_is_graded_by_the_lesson_as_it_is_now() {
     for (answer, (right, wrong), outcome) in [
-        // The key is corrected.
+        // The author corrects the answer key.
         ("Two.", ("Two.", "Three."), "right on the first try: Q"),
         ("Three.", ("Two.", "Three."), "wrong on the first try: Q (answered: Three.)"),
         // A choice is reworded.
@@ -231,7 +231,7 @@ fn answer_is_graded_by_the_lesson_as_it_is_now() {
         ("Two.", ("Three.", "2."), "wrong on the first try: Q (answered: Two.)"),
     ] {
         let mut tui = Tui::lesson(&quiz_with_key("Three.", "Two."));
-        // Looking at the key afterward must not count against the student.
+        // Looking at the right answer afterward must not count against the student.
         let progress = tui.click_on(answer).press("page-down").saved_progress();
         let details = progress.result_details(&quiz_with_key(right, wrong));
         assert_eq!(details, [format!("Page 1, {outcome}")]);

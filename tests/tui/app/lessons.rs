@@ -1,8 +1,8 @@
 //! Paging through a lesson, answering its questions, and resuming it.
 //!
-//! A page has one or more *frames*, with a key press between them. A fault such as `c A 2` (crash
-//! A2) opens an *experiment*, a copy of the page's run that `q` closes. An *attempt* is the
-//! student's moves in a task. A *clicker* is a presenter's remote: Page Up and Page Down.
+//! Pages and frames are defined on `LessonFrame`. A fault such as `c A 2` (crash A2) opens an
+//! experiment (see `Session`), which `q` closes. An *attempt* consists of the student's moves in a
+//! task. A *clicker* is a presenter's remote control, which sends Page Up and Page Down.
 
 use std::collections::BTreeSet;
 

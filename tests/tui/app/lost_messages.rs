@@ -1,7 +1,7 @@
 //! What the screen says about lost messages (`⊘`), and about the timers that resend them.
 //!
-//! A message is *lost* if it is sent to a crashed node or over a cut link. If it was already in
-//! flight, it is *held* until the fault ends. `>` runs to the next *milestone*, such as a decision.
+//! A message is lost if it is sent to a crashed node or over a cut link. A message that was already
+//! in flight is held until the fault ends. `>` runs to the next notable step, such as a decision.
 
 use paxoscope::tui::app::Session;
 

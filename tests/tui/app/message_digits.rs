@@ -1,8 +1,8 @@
-//! A message's *digit* is the key, 1 to 9, that delivers it. Digits depend only on the run, and not
-//! on the size of the screen.
+//! The digit keys, 1 to 9, that deliver messages. A message's digit depends only on the run, and
+//! not on the size of the screen.
 //!
-//! A message is *held* while its receiver is down or its link is cut. Messages that differ only in
-//! their slot and command form a [`Bundle`], and can share a digit.
+//! Digits and [`Bundle`]s are defined in `src/engine/timeline/digits.rs`, and held messages in
+//! `src/tui/scene/picture.rs`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

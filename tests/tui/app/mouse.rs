@@ -102,7 +102,7 @@ fn targets_in_picture(tui: &Tui) -> Vec<ClickTarget> {
         .collect()
 }
 
-/// Returns the screen after `input`, and then goes back to the frame as it was at first.
+/// Returns the screen after `input`, and then restores the lesson to its state before `input`.
 fn screen_after(tui: &mut Tui, input: impl FnOnce(&mut Tui) -> &mut Tui) -> String {
     let index = frame_index(tui);
     let screen = input(tui).text();

@@ -1,4 +1,5 @@
-//! The options menu (`o`) edits a draft, and what is changed back is not changed.
+//! The options menu (`o`), which edits a draft of the options. Changing a value and then changing
+//! it back must have no effect.
 
 use std::time::Duration;
 
@@ -89,7 +90,7 @@ fn showing_the_outcome_of_steps_does_not_leave_a_slide() {
     assert!(values(tui.press("o")).contains(&"Outcome of next step: shown".to_owned()));
 }
 
-/// A row, a direction and a count.
+/// Generates an edit: a row of the menu, an arrow key, and how many times to press that key.
 fn edit() -> impl Strategy<Value = (Index, &'static str, usize)> {
     (any::<Index>(), select(&["left", "right"][..]), 1..4_usize)
 }

@@ -20,7 +20,8 @@ fn has_steps(tui: &Tui) -> bool {
     }
 }
 
-/// Returns a page with a plot of two parts. The second has `lines`, from 1 s on.
+/// Returns a page with a plot of two parts. The second part begins at 1 s, and has `lines` as its
+/// timetable.
 fn plot_with(lines: &[impl AsRef<str>]) -> Tui {
     let lines = lines.iter().map(AsRef::as_ref).collect_vec();
     Tui::pages(&format!(

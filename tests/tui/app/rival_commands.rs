@@ -1,4 +1,4 @@
-//! The key `v`, which makes two leaders want different commands for one slot.
+//! The key `v`, which gives two leaders different proposals for the same slot.
 //!
 //! It records a *plan*: the steps of a takeover in which the new leader must propose the old
 //! leader's command. Space takes them one at a time. `t` toggles timed mode.

@@ -1,8 +1,8 @@
 //! The header's *verdicts* on safety and progress, such as `✓ safe ✗ stuck`, and what else the
 //! screen says after a fault.
 //!
-//! A fault on a lesson's page opens an *experiment*, a copy of the page's run. A *what-if* replays
-//! the run with other options (`o`). In a *duel* (`D`), two leaders keep preempting each other.
+//! Experiments and what-ifs are defined on `Session`. `o` opens the options, and `D` starts a
+//! *duel*, in which two leaders keep preempting each other.
 
 use std::time::Duration;
 

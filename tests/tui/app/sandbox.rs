@@ -1,8 +1,8 @@
 //! The sandbox: stepping, branches, autoplay, the command line, options, panels and saving.
 //!
-//! A different step after going back starts a new *branch* of the run. `>` and `<` go to the next
-//! and previous *milestone*, such as an election or a decision. A *caption* is the user's comment
-//! on a step. `docs/keys.md` lists all keys.
+//! Branches are defined on `RunTree`. `>` and `<` go to the next and the previous `Milestone`, such
+//! as an election or a decision. A *caption* is the user's comment on a step. `docs/keys.md` lists
+//! all keys.
 
 use paxoscope::engine::narration::{Milestone, ViewOptions};
 use paxoscope::engine::protocol::{Cluster, Phase};
@@ -111,7 +111,8 @@ fn home_stops_after_the_option_changes_that_open_a_run() {
         assert_eq!(tui.step_number(), 1, "{rewind}");
         tui.press("v end z").shows("is still on");
     }
-    // A duel only begins with an option change, and a caption must not be skipped.
+    // In two cases, Home goes all the way to step 0. The option change that starts a duel is only
+    // the duel's first step, and a caption must not be skipped.
     for keys in ["D space home", "C x enter ! enter space home"] {
         assert_eq!(sandbox().press(keys).step_number(), 0, "{keys}");
     }

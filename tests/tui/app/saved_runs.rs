@@ -1,7 +1,7 @@
 //! The list of saved runs, and reopening a run as it was left.
 //!
-//! A fault on a lesson's page, such as `c A 0` (crash A0), opens an *experiment*: a copy of the
-//! page's run, which is saved like any other run.
+//! A fault on a lesson's page, such as `c A 0` (crash A0), opens an experiment (see `Session`),
+//! which is saved like any other run.
 
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::engine::syntax::Scenario;
@@ -184,7 +184,7 @@ fn prompt_for_a_name_offers_the_name_of_the_run_and_needs_one() {
     tui.press("space S enter").shows("Type a name first").press("esc");
     tui.enter("S", "week/one").press("S enter").enter("S", "two");
     assert_eq!(written(&tui), ["week/one.ron", "week/one.ron", "two.ron"]);
-    // The next demonstration is not meant for the same file.
+    // A new run must not be saved to the previous run's file by default.
     tui.press("z").shows(" Sandbox ").press("S enter").shows("Type a name first");
 }
 

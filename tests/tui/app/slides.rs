@@ -1,7 +1,8 @@
 //! The built-in slides. Their page numbers and values are those of the lecture deck they reproduce.
 //!
-//! `j` jumps to a slide. Page Down, which a presenter's *clicker* sends, shows a slide's next
-//! *frame*. A crash (`c`) or preemption (`p`) opens an *experiment*, a copy of the slide's run.
+//! `j` jumps to a slide. Page Down, which a presenter's remote control (a *clicker*) sends, shows
+//! the slide's next frame (see `LessonFrame`). A crash (`c`) or a preemption (`p`) opens an
+//! experiment (see `Session`).
 
 use paxoscope::lesson::LessonProgress;
 use paxoscope::tui::app::Effect;

@@ -1,8 +1,8 @@
 //! Which steps the app picks when no lesson prescribes them.
 //!
-//! Space takes one step, and so does Page Down, which a presenter's *clicker* sends. `>` runs to
-//! the next *milestone*, such as an election or a decision. `D` starts or ends a *duel*, in which
-//! two leaders keep preempting each other. `docs/keys.md` lists the other keys.
+//! Space takes one step, and so does Page Down, which a presenter's remote control (a *clicker*)
+//! sends. `>` runs to the next `Milestone`, such as an election or a decision. `D` starts or ends a
+//! *duel*, in which two leaders keep preempting each other. `docs/keys.md` lists the other keys.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -57,8 +57,8 @@ fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
             for sent in step.sent_messages() {
                 let link = links.entry((sent.from, sent.to)).or_default();
                 link.push_back(sent.clone());
-                // A reelected leader may repeat a decision that is still in flight. Identical copies
-                // share one label, and the place of the newest.
+                // A reelected leader may repeat a decision that is still in flight. Identical
+                // copies share one label, and all take the newest copy's position in the order.
                 link.make_contiguous().sort_by_key(|waiting| waiting == sent);
             }
         }

@@ -1,8 +1,9 @@
 //! A lesson's *tasks*, in which the student picks steps to reach a goal.
 //!
 //! A digit delivers the message with that number, `H` asks for a hint, and Page Down takes a step
-//! of the solution. In a *dead end*, the goal is out of reach. On other pages, a fault opens an
-//! *experiment*, a copy of the run. In a task, a move counts or is refused.
+//! of the solution. In a *dead end*, the goal is out of reach. In a task, a move either counts
+//! toward the task or is refused. It never opens an experiment (see `Session`), as a fault does on
+//! other pages.
 
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::tui::app::{AppCommand, Key, Menu, Session};
@@ -263,8 +264,8 @@ fn experiment_does_not_replace_the_saved_solution() {
 #[test]
 fn solved_task_is_undone_move_by_move() {
     let mut tui = race(DELIVER_ONLY);
-    // The header is left out, because it says "already solved" even after the moves are undone.
-    // So is the key bar, which offers to show them again.
+    // Leave out the header, because it says "already solved" even after the moves are undone. Also
+    // leave out the key bar, which offers to show the moves again.
     let below_header =
         |tui: &Tui| tui.text().lines().skip(1).take(28).collect::<Vec<_>>().join("\n");
     let start = below_header(&tui);
@@ -388,7 +389,8 @@ fn race_against_a_real_acceptor_ends_only_once_the_report_or_the_promise_has_had
     }
 }
 
-/// A later page says that B is not chosen yet.
+/// The task must not count as solved if B is chosen, because a later page says that B is not chosen
+/// yet.
 #[test]
 fn votes_are_not_split_if_the_second_command_is_chosen() {
     let mut tui = built_in_task("preemption", "Split the votes");

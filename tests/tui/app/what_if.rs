@@ -1,5 +1,5 @@
-//! A *what-if* replays a run in another cluster: "What if there were five acceptors?" The replay's
-//! *caption* says what has changed.
+//! What-ifs (see `Session`), which answer questions such as "What if there were five acceptors?" A
+//! what-if's caption says what has changed.
 //!
 //! `o` opens the options, whose first rows are acceptors, phase 1 quorum, phase 2 quorum, leaders,
 //! replicas, clients and colocated roles. So `o down left enter` shrinks the phase 1 quorum.
@@ -87,10 +87,11 @@ fn check_and_strip_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree)
     let [old, new] = [original, run].map(|run| {
         let cluster = run.world().cluster();
         match cluster.replicas {
-            // A request, a proposal, a decision and a response, and a round trip per acceptor.
+            // Count a request, a proposal, a decision and a response, plus a round trip to each
+            // acceptor.
             1 => 4 + 2 * cluster.acceptors,
-            // On slide 38, each replica gets the decision and responds, A is handed to L0 without
-            // a request, and its p2a reaches only a bare majority.
+            // On slide 38, each replica gets the decision and responds. Command A is handed to L0
+            // without a request, and its p2a reaches only a bare majority.
             replicas => 2 * replicas + cluster.acceptors + (cluster.acceptors / 2 + 1),
         }
     });

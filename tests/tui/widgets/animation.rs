@@ -1,7 +1,7 @@
 //! The animation of a step: the message travels, the receiver changes, and the replies leave.
 //!
-//! A message is written out as a *label*, or reduced to a *dot* if many are in flight. Messages for
-//! several slots can have one *shared label*, such as `p2a(0.1) slots 1–4`.
+//! Labels and dots are defined in `src/tui/scene/picture.rs`. Messages for several slots can share
+//! one label, such as `p2a(0.1) slots 1–4`.
 
 use std::collections::BTreeSet;
 
@@ -109,7 +109,8 @@ fn autoplay_and_slides_are_animated_too() {
 #[test]
 fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
     let mut tui = super::dense_screens::sandbox_after_takeover();
-    // In a lower lane, the replies wait right next to A0, and have no way to travel.
+    // Use a tall screen. With fewer rows, the replies would wait right next to A0, and would have
+    // no distance to travel.
     tui.resize(100, 36).press("3 3");
     let screens = record_animation(animated(tui).press("3"));
     let has_both = |shared: &str, single: &str| {

@@ -1,8 +1,8 @@
 //! The drawing of the cluster: every node is on screen, and what it shows is true.
 //!
 //! A node is a box, or one row of a *table* if the boxes don't fit. The *vote grid* shows who has
-//! accepted what in one slot, and the *log grid* shows each replica's slots. A *wall* (`║`) divides
-//! the sides of a partition. The *standard screen* is 80x24.
+//! accepted what in one slot, and the *log grid* shows each replica's slots. A double line (`║`)
+//! divides the sides of a partition. The *standard screen* is 80x24.
 
 use std::collections::{BTreeMap, BTreeSet};
 

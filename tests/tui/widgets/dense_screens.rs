@@ -1,9 +1,8 @@
-//! Screens with much to fit in, above all after a *takeover*, in which a new leader repeats phase 2
-//! for every slot. Also large terminals, and partitions.
+//! Screens that have a lot to show, especially after a *takeover*, in which a new leader repeats
+//! phase 2 for every slot. This file also tests large terminals and partitions.
 //!
-//! A message is written out as a *label*, or reduced to a *dot*. Messages for several slots can
-//! have one *shared label*, such as `3▾ L1 p2a(0.1) slots 1–4`. Its *digit*, 3, delivers the
-//! oldest.
+//! Labels and dots are defined in `src/tui/scene/picture.rs`. Messages for several slots can share
+//! one label, such as `3▾ L1 p2a(0.1) slots 1–4`. Pressing 3 then delivers the oldest of them.
 
 use paxoscope::engine::protocol::{AcceptorId, Slot};
 use paxoscope::tui::app::Session;

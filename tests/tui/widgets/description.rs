@@ -1,4 +1,5 @@
-//! The screen in words: its whole *description*, and the *announcement* of what a key has changed.
+//! The text that a screen reader gets: the *description* of the whole screen, and the
+//! *announcement* of what a key has changed.
 
 use paxoscope::engine::sim::Invariant;
 use paxoscope::tui::scene::MainContent;

@@ -1,7 +1,7 @@
 //! How colors and reverse video point out what the last step did.
 //!
-//! Text is *filled* if it has a background color. A *wire* is the line from a message to its
-//! receiver. A *tally* is a leader's count of replies, such as `● ○ ○ 1 to go`.
+//! Text is *filled* if it has a background color. A *tally* is a leader's count of replies, such as
+//! `● ○ ○ 1 to go`. Labels and wires are defined in `src/tui/scene/picture.rs`.
 
 use std::collections::BTreeSet;
 

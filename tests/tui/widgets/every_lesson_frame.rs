@@ -1,7 +1,7 @@
 //! Every frame of every built-in lesson shows all of its text, and what its last step changed.
 //!
-//! A *frame* is what a lesson shows between two key presses. Frames are checked at three screen
-//! sizes, and in *line mode* (`--plain`), which prints text instead of drawing a screen.
+//! Each frame (see `LessonFrame`) is checked at three screen sizes, and in *line mode* (`--plain`),
+//! which prints text instead of drawing a screen.
 
 use std::sync::Arc;
 
@@ -31,7 +31,8 @@ struct Expected {
     /// What the last step changed in the processes that are drawn, if the frame describes that
     /// step.
     changes: Vec<Change>,
-    /// Whether the processes have boxes, which a sequence diagram replaces.
+    /// Whether the processes are drawn as boxes, and not replaced by a sequence diagram or the
+    /// costs.
     has_boxes: bool,
 }
 
@@ -221,7 +222,8 @@ fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
             printed.clear();
         }
         printed += answers.next().unwrap();
-        // The order is not that of the screen, because the feedback on an answer comes first.
+        // Look for each text separately. Line mode prints the feedback on an answer first, so its
+        // order differs from the screen's.
         let texts = [&expected.title].into_iter().chain(&expected.paragraphs);
         let text = texts.filter(|text| printed.contains(text.as_str())).join("\n");
         let found = expected.problems(&text, |change| {

@@ -119,7 +119,8 @@ fn every_mistake_that_an_author_explains_fits_between_the_boxes_and_the_goal() {
                 continue;
             };
             for dead_end in &task.dead_ends {
-                // Show the text as a hint, which is about as long, and needs no way to a dead end.
+                // Show the dead end's text as a hint instead. That takes about as much room, and
+                // saves us from finding moves that lead to the dead end.
                 let mut copy = Lesson::clone(&lesson);
                 copy.pages.truncate(frame.page);
                 let PageKind::Task(task) = &mut copy.pages[frame.page - 1].kind else {

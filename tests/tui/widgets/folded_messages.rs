@@ -1,8 +1,8 @@
-//! How a *crowd*, a large number of messages in flight, is drawn.
+//! How a crowd of messages at an acceptor is drawn: most of the labels fold into dots. These terms
+//! are defined in `src/tui/scene/picture.rs`.
 //!
-//! A message is normally written out as a *label*, such as `3▾ L0 p1a(0.0)`. In a crowd, most
-//! labels at the acceptors *fold* into *dots*, such as `3●`, or `3● L0 p1a` if a dot is alone. The
-//! *digit* is the key that delivers the message.
+//! A label looks like `3▾ L0 p1a(0.0)`. A dot looks like `3●`, or like `3● L0 p1a` if it is alone.
+//! In each case, the key 3 delivers the message.
 
 use itertools::Itertools;
 use paxoscope::engine::protocol::{Cluster, ProcessId};
@@ -197,7 +197,8 @@ fn word_delivered_never_overwrites_its_label_on_a_phone() {
         let cluster = phone::render_cluster_if_visible(&tui.app, (width, 18));
         let text = cluster.map(|(buf, _)| buffer_to_string(&buf)).unwrap_or_default();
         for line in text.lines() {
-            // The word may also stand on the trail, or beside it.
+            // The word "delivered" may also be written on or beside the message's dashed wire,
+            // instead of after its label.
             if let Some((label, _)) = line.split_once(" delivered")
                 && !label.trim_end().ends_with(['╏', '╍'])
             {

@@ -1,4 +1,4 @@
-//! The *lanes*: the rows between the boxes, in which messages are drawn.
+//! The rows between the boxes (the lanes), in which messages are drawn.
 //!
 //! ```text
 //! ┗━━ slot 2 ○ ○ ○ 2 to go ┛ ║
@@ -8,10 +8,9 @@
 //! ╭ Acceptor A0 ────── 0.0 ╮ ║
 //! ```
 //!
-//! A message is written out as a *label*, which starts with the *digit* that delivers it and may
-//! end in a *tag* such as "next". A *filled* label has a background color. A *wire* leads from a
-//! label to its receiver. A message that a crash or a partition blocks is *held*, and is drawn as a
-//! *dot*. A *wall* divides the sides of a partition.
+//! Labels, tags, dots, wires and held messages are defined in `src/tui/scene/picture.rs`. Lanes,
+//! walls and trails are defined in `src/tui/widgets/cluster/mod.rs`. In these tests, a label is
+//! *filled* if it has a background color.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -64,8 +63,9 @@ impl DrawnScreen {
     }
 }
 
-/// Asserts that the label of the delivered message names its kind, points at its receiver, and names
-/// its sender. A request may have a trail instead. Returns `false` if no such label is drawn.
+/// Asserts that the label of the delivered message names its kind, points at its receiver, and
+/// names its sender. A request may have a dashed wire from its sender instead of the sender's name.
+/// Returns `false` if no such label is drawn.
 fn assert_delivery_is_named(screen: &DrawnScreen, tui: &Tui) -> bool {
     let Some(label) = screen.delivered_label() else {
         return false;
@@ -96,10 +96,12 @@ fn is_at_milestone(tui: &Tui) -> bool {
     tui.run_tree().last_step().and_then(Milestone::of).is_some()
 }
 
-/// Asserts that the next message is the only filled one in flight. None is filled if the next
-/// message's sender has crashed, if it is a late rejection that waits as a dot, or if a rejection that
-/// has just arrived is filled instead. After a delivery that is a milestone, only a rejection that it
-/// has caused is filled.
+/// Asserts that the next message is the only message in flight whose label is filled.
+///
+/// No message in flight is filled if the next message's sender has crashed, if the next message is
+/// a late rejection that is drawn as a dot, or if a rejection that has just arrived is filled
+/// instead. After a delivery that is a milestone, the only filled message in flight is a rejection
+/// that the delivery caused, if there is one.
 fn assert_only_next_is_filled(screen: &DrawnScreen, tui: &Tui) {
     let step = tui.run_tree().last_step().unwrap();
     let next = if is_at_milestone(tui) && matches!(step.action, Action::Deliver(_)) {
@@ -179,8 +181,8 @@ fn labels_wires_dots_and_walls_match_the_state_in_random_runs() {
     let (mut deliveries, mut wires, mut held, mut lost_and_held) = (0, 0, 0, 0);
     let sizes = [(80, 24), (100, 30), (120, 36)];
     let random_runs = itertools::iproduct!(crate::seeds(full_case_count(4)), sizes);
-    // In a partition, a wire once missed its label in a wide column (`SEED` 1902), and an arrowhead
-    // touched its neighbor's label in a narrow one (`SEED` 1906).
+    // These runs once exposed bugs during a partition. With `SEED` 1902, a wire missed its label in
+    // a wide column. With `SEED` 1906, an arrowhead touched a neighboring label in a narrow column.
     let fixed_runs = [
         (1_902_000_001, sizes[1]),
         (1_902_000_003, sizes[1]),
@@ -294,7 +296,8 @@ fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
     let mut label_jumps = Vec::new();
     for _ in 0..presses {
         let before = DrawnScreen::of(tui);
-        // The winning p1b takes a row, and the fan of p2a messages rises once it is gone.
+        // The p1b that wins an election takes up a row. The labels of the p2a messages that it
+        // caused may move up once it is gone.
         let is_win = |step: &&Step| matches!(Milestone::of(step), Some(Milestone::Elected(_)));
         let win = tui.run_tree().last_step().filter(is_win);
         let fan = win.into_iter().flat_map(Step::sent_messages).cloned().collect_vec();

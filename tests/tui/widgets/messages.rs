@@ -1,8 +1,8 @@
-//! Every message in flight is on screen: as a *label* (`3▾ L0 p1a(0.0)`), as a *dot* (`●`), or in a
+//! Every message in flight is on screen: as a label (`3▾ L0 p1a(0.0)`), as a dot (`●`), or in a
 //! count (`+7`).
 //!
-//! A label starts with the *digit* that delivers its message. A message is *held* while its
-//! receiver is down or its link is cut. A cluster that is too large for boxes is drawn as *tables*.
+//! Labels, dots and held messages are defined in `src/tui/scene/picture.rs`. A cluster that is too
+//! large for boxes is drawn as tables.
 
 use std::collections::BTreeSet;
 
@@ -86,8 +86,8 @@ fn extra_messages_in_shared_labels(screen: &DrawnScreen) -> usize {
 /// Returns how many messages are in labels, dots and counts. Asserts that together they are the
 /// messages in flight and those that the last step lost.
 ///
-/// A lost message never becomes a dot, which would seem to be in flight. So it is left out if other
-/// labels fill its lane, and must then appear on a screen with more room.
+/// A lost message is never drawn as a dot, because it would then seem to be in flight. It is left
+/// out if other labels leave no room for it, but it must then appear on a larger screen.
 fn account_for_messages(tui: &Tui) -> [usize; 3] {
     let screen = DrawnScreen::of(tui);
     let parts = [

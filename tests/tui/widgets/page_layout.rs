@@ -111,7 +111,8 @@ fn dashed_path_of_a_delivered_reply_lines_up_with_its_arrowhead() {
     for (width, height) in [(80, 24), (100, 30), (120, 36)] {
         for number in [28, 34] {
             let screen = DrawnScreen::of(slide(number, 1).resize(width, height));
-            // The trail turns first if its label had to move aside for a waiting wire.
+            // The dashed wire starts with a corner (`┗`) if its label had to move aside for the
+            // wire of a message in flight.
             let (arrowhead, trail) = (screen.lane_cells("▲")[0], screen.lane_cells("╏┗")[0]);
             assert_eq!(arrowhead.x, trail.x, "{screen}");
         }

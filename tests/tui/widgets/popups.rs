@@ -1,4 +1,4 @@
-//! The menus that open as a *popup*: a frame over the dimmed screen.
+//! The menus that open as a *popup*, which is a bordered box over the dimmed screen.
 
 use itertools::iproduct;
 use paxoscope::tui::app::ClickTarget;
@@ -11,7 +11,7 @@ use crate::tui::fixtures::{
     without_whitespace,
 };
 
-/// Returns the area of the only heavy frame that isn't dimmed.
+/// Returns the area of the only box with a heavy border that isn't dimmed.
 fn popup_area(screen: &DrawnScreen) -> Rect {
     let corners = screen.buf.area.positions().filter(|&at| {
         let cell = &screen.buf[at];
@@ -35,7 +35,8 @@ fn popup_dims_the_screen_moves_nothing_and_takes_all_clicks() {
         let before = DrawnScreen::of(&tui);
         let after = DrawnScreen::of(tui.press(keys));
         let (popup, key_bar_y) = (popup_area(&after), size.1 - 1);
-        // Leave out the row above the key bar. Its hints go, because they don't work in a menu.
+        // Leave out the row above the key bar. Its hints disappear, because they don't work in a
+        // menu.
         let backdrop = Rect::new(0, 1, size.0, key_bar_y - 2);
         for at in backdrop.positions().filter(|&at| !popup.contains(at)) {
             let cell = &after.buf[at];

@@ -16,7 +16,8 @@ fn has_red(tui: &Tui) -> bool {
     tui.draw().0.content.iter().any(|cell| cell.fg == RED_TEXT || cell.bg == RED_FILL)
 }
 
-/// Opens a sandbox in which A2 has just rejected the p1a of L0, which has these `promises`.
+/// Opens a sandbox in which A2 has just rejected the p1a of L0, after L0 got promises from the
+/// acceptors in `promises`.
 fn rejection_after(promises: &str) -> Tui {
     sandbox_after(&format!(
         "elect L0; phase1 L0 {promises}; elect L1; phase1 L1 A1 A2; deliver L0>A2"

@@ -1,6 +1,6 @@
 //! The sequence diagram, on a lesson's page and as an exported figure.
 //!
-//! A broadcast is drawn as a *fan*: one arrow that branches to each receiver.
+//! A broadcast is drawn as one arrow that branches to each receiver.
 
 use std::time::Duration;
 
@@ -170,7 +170,8 @@ fn text_about_a_crash_does_not_cover_the_cross_on_the_lifeline() {
     }
 }
 
-/// Checks the arrows of characters against the graphical ones, which slant from the sending step.
+/// Checks that the arrows in the text figure agree with those in the graphical figure, where each
+/// arrow slants down from the step that sent its message.
 fn check_where_arrows_start(tui: &Tui, first_step: u32) {
     let scene = tui.scene();
     let figure = SequenceFigure::new(&scene.run_view, first_step).unwrap();

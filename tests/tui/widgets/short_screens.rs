@@ -1,4 +1,4 @@
-//! Screens of 22 and 23 rows, at which a lecturer who zooms in for a projector often ends up.
+//! Screens of 22 and 23 rows, which a lecturer often gets after zooming in for a projector.
 
 use std::collections::BTreeSet;
 
@@ -7,10 +7,10 @@ use paxoscope::engine::protocol::ProcessId;
 use crate::common::screen::Tui;
 use crate::tui::fixtures::{DrawnScreen, for_each_sampled_lesson_frame, page, sandbox};
 
-/// What a frame shows, apart from where.
+/// What a lesson's frame shows, regardless of where on the screen.
 #[derive(PartialEq, Debug)]
 struct Contents {
-    /// Those in boxes or in tables.
+    /// The processes that are drawn in boxes or in tables.
     processes: BTreeSet<ProcessId>,
     /// The rows of the vote grid, the strip of slots and the code.
     figure_rows: Vec<String>,
@@ -49,7 +49,8 @@ fn every_frame_shows_at_22_and_23_rows_what_it_shows_at_24() {
             }
         }
     };
-    // These have no row to spare, so the sample of a debug build must not miss them.
+    // These pages have no row to spare, so check them even if a debug build's sample leaves them
+    // out.
     for (id, number) in [("slides", 3), ("slides", 4), ("slides", 29), ("safety", 10)] {
         check(&mut page(id, number));
     }

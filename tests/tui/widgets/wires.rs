@@ -1,4 +1,4 @@
-//! *Wires*: the lines from the sender of a message to its receiver. These tests follow the lines
+//! The wires that lead from the sender of a message to its receiver. These tests follow the lines
 //! on the screen as a reader would, and know nothing of how they were routed.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +29,7 @@ use crate::{
 type Move = (i16, i16);
 const UP: Move = (0, -1);
 const DOWN: Move = (0, 1);
-/// Each move, with the symbols from which a line leads that way.
+/// Each move, with the symbols that have a line going in that direction.
 const EXITS: [(Move, &str); 4] = [
     (UP, "│╰╯├┤┴┼┃┗┛┣┫┻╋╏▲▼"),
     (DOWN, "│╭╮├┤┬┼┃┏┓┣┫┳╋╏▲▼"),
@@ -37,7 +37,7 @@ const EXITS: [(Move, &str); 4] = [
     ((1, 0), "─╭╰├┬┴┼━┏┗┣┳┻╋╍"),
 ];
 
-/// Everything that some connected lines touch.
+/// A set of connected lines, with everything that they touch.
 #[derive(Default, Debug)]
 struct Tree {
     cells: BTreeSet<Position>,
@@ -56,7 +56,8 @@ struct Tracer {
 impl Tracer {
     fn new(tui: &Tui) -> Self {
         let (mut screen, picture) = (DrawnScreen::of(tui), tui.scene().picture);
-        // A reader follows a trail through the word that is written on it.
+        // Replace the word "delivered" on a dashed wire with dashes, because a reader follows the
+        // wire through that word.
         for Position { x, y } in screen.lane_cells("╍") {
             if screen.text_in(Rect::new(x, y, 13, 1)) == "╍ delivered ╍" {
                 screen.buf.set_string(x, y, "╍".repeat(13), Style::new());
@@ -74,7 +75,8 @@ impl Tracer {
 
     fn trees(&self) -> Vec<Tree> {
         let mut trees: Vec<Tree> = Vec::new();
-        // A horizontal line alone is the rule of a heading.
+        // Start only at symbols with a vertical part. A line that is purely horizontal belongs to a
+        // heading.
         for start in self.screen.lane_cells(&[EXITS[0].1, EXITS[1].1].concat()) {
             // Above the first box, a page may draw its strip of slots.
             if self.boxes.iter().all(|(_, area)| start.y < area.y) {
@@ -99,7 +101,8 @@ impl Tracer {
         tree.arrowheads.extend(arrowhead);
         for (step, symbols) in EXITS {
             let next = moved(cell, step);
-            // A line may reach an arrowhead from the side. A label beside it is read as its own.
+            // A line may reach an arrowhead from the side. A label beside an arrowhead counts as
+            // connected to it.
             let has_exit = match arrowhead {
                 None => symbols.contains(self.symbol(cell)),
                 Some(tip) if step == tip => true,
@@ -119,7 +122,7 @@ impl Tracer {
         }
     }
 
-    /// Follows a line that enters `cell` by `step`.
+    /// Follows a line that enters `cell` in the direction `step`.
     fn follow(&self, cell: Position, step: Move, tree: &mut Tree) {
         let is_vertical = step.0 == 0;
         if let Some(process) = self.box_at(cell) {
@@ -131,14 +134,14 @@ impl Tracer {
             self.visit(cell, tree);
         } else {
             let is_crossing = !is_vertical && "│┃╏".contains(self.symbol(cell));
-            // A highlighted label ends in a blank.
+            // A highlighted label ends in a space.
             let is_padding = !is_vertical && self.screen.buf[cell].bg != Color::Reset;
             assert!(is_crossing || is_padding, "a loose end at {cell}:\n{}", self.screen);
             self.follow(moved(cell, step), step, tree);
         }
     }
 
-    /// Follows a line that enters the `label` at `cell`, by `step`.
+    /// Follows a line that enters the `label` at `cell`, in the direction `step`.
     fn follow_through_label(&self, label: Rect, cell: Position, step: Move, tree: &mut Tree) {
         if self.screen.delivered_label() == Some(label) {
             let start = label.as_position();
@@ -154,13 +157,15 @@ impl Tracer {
         if step.0 == 0 {
             let ahead = moved(cell, step);
             match side_exit {
-                // The line turns under the label, as a bus does that comes from the side.
+                // The line doesn't continue past the label, but leaves it sideways. The label hides
+                // the corner.
                 Some((next, _)) if !self.can_enter(ahead, step) => self.visit(next, tree),
                 _ => self.follow(ahead, step, tree),
             }
             return;
         }
-        // A bus that enters from the side may lead on to a box, or through the label to its bend.
+        // A line that enters the label from the side may turn up or down behind the label, or may
+        // come out at the other side.
         for (at, vertical) in iproduct!(label.positions(), [UP, DOWN]) {
             let next = moved(at, vertical);
             let is_foreign_tip = self
@@ -223,7 +228,8 @@ fn client_box(screen: &DrawnScreen, client: ProcessId) -> Option<Rect> {
 }
 
 /// Asserts that connected lines join exactly the senders and receivers of the labels on them, and
-/// that those messages go the same way and have an end in common. Returns the messages on wires.
+/// that those messages go in the same direction and share a sender or a receiver. Returns the
+/// messages on wires.
 pub(super) fn assert_wires_are_true(tui: &Tui) -> Vec<Envelope> {
     if !DrawnScreen::of(tui).nodes().any(|(_, area)| area.height > 1) {
         return Vec::new();
@@ -326,8 +332,9 @@ fn leftover_messages_do_not_cost_a_new_leader_its_fan() {
     }
 }
 
-/// Starts one of the `stories` in a random state and at a random size from 100x30 on, and calls `check`
-/// at each of its steps with the messages that have a wire.
+/// Presses the keys of one of the `stories` in a random state, on a screen of a random size of at
+/// least 100x30. Then steps through the run, and calls `check` at each step with the messages that
+/// have a wire.
 fn play_at_random_size(seed: u64, stories: &[&str], mut check: impl FnMut(&Tui, &[Envelope])) {
     let mut rng = Rng::new(seed);
     let mut pick = |range: std::ops::RangeInclusive<u16>| *rng.pick(&range.collect_vec()).unwrap();
@@ -564,12 +571,13 @@ fn waiting_wire_seldom_changes_its_port_in_random_takeovers_and_duels() {
             before = after;
         }
     }
-    // A fan has to split when one of its messages is delivered, so some moves remain.
+    // Some moves are unavoidable, because the wires of a broadcast have to split when one of its
+    // messages is delivered.
     assert!(steps_with_a_move * 5 < steps, "{steps_with_a_move} of {steps}");
 }
 
-/// Returns `true` if the `label` of `message` is in the column of the box at which the message waits,
-/// and no bus runs between the two.
+/// Returns `true` if the `label` of `message` is directly above or below the box at which the
+/// message waits, and no horizontal wire runs between the two.
 fn stands_at_its_box(screen: &DrawnScreen, message: &Envelope, label: Rect) -> bool {
     let Some((_, node)) = screen.nodes().find(|(id, _)| *id == anchor_in_flight(message)) else {
         return false;
