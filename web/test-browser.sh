@@ -2,8 +2,9 @@
 # Tests the page that web/build.sh has built, in headless Chromium and Firefox. Needs Node.js 20 or
 # later. Screenshots are saved in target/web/screenshots.
 #
-# Chromium, Firefox and geckodriver must be on the PATH, unless CHROMIUM or GECKODRIVER is set.
-# Copied results are compared with the terminal program's, which is built unless PAXOSCOPE is set.
+# Chromium, Firefox and geckodriver must be on the PATH, unless CHROMIUM or GECKODRIVER is set. The
+# tests compare the results that the page copies with those of the terminal program. That program is
+# built first, unless PAXOSCOPE is set to its path.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -13,7 +14,7 @@ if [[ ! -f $out/paxoscope.html ]]; then
     exit 1
 fi
 
-# Prints the path of the first of the programs that is installed.
+# Prints the path of the first installed program among the arguments.
 find_program() {
     local name
     for name in "$@"; do

@@ -1,6 +1,8 @@
-# Runs the tests that are marked #[ignore] because they take minutes, and the others with all their
-# cases, of which a debug build takes only a sample. Each run has other random cases. Also checks the
-# dependencies for security advisories, which can appear without any push.
+# Runs the tests that are marked #[ignore] because they take minutes. The other tests run too, with
+# all of their cases instead of the sample that a debug build takes. Each run of this workflow uses
+# different random cases.
+#
+# Also checks the dependencies for security advisories, which can appear without any push.
 name: Slow tests
 
 on:
