@@ -123,7 +123,7 @@ impl LocalStorage {
     }
 
     /// If the stored entry for `work` doesn't parse, returns a write that copies the entry to a
-    /// backup key. That can happen if a newer version of Paxoscope wrote the entry.
+    /// backup key. An entry may fail to parse because a newer version of Paxoscope wrote it.
     pub(crate) fn backup_entry_if_unreadable(
         &self,
         work: &SaveFileKey,

@@ -1,7 +1,7 @@
 //! Decides when the web page makes an announcement to a screen reader.
 //!
-//! Each input from the user gets one announcement, which is called its *answer*. The steps of
-//! autoplay are not announced, but the screen on which autoplay stops is.
+//! An input such as a key press or a click gets one announcement, which is called its *answer*.
+//! The steps of autoplay are not announced, but the screen on which autoplay stops is.
 
 use std::time::Duration;
 

@@ -237,8 +237,8 @@ impl Tab {
             Event::Navigate(entry) => return self.navigate(entry),
             Event::OpenFile { name, text } => {
                 let mut effects = self.open_file(&name, &text)?;
-                // Save the file's contents now, because the tab can't read the file again after a
-                // reload.
+                // Save the opened run or lesson progress now, because the tab can't read the file
+                // again after a reload.
                 effects.extend(self.app.save_even_if_unchanged());
                 return Ok(effects);
             }
@@ -415,8 +415,8 @@ impl Tab {
         Ok(effects)
     }
 
-    /// Adds a link to what is on screen to the response. If a run is too long for a link, it is
-    /// downloaded as a file instead.
+    /// Creates a link to what is on screen, and stores it in the response. If a run is too long for
+    /// a link, the run is downloaded as a file instead.
     fn share(&mut self) -> Result<(), Box<dyn Error>> {
         let session =
             self.app.session().ok_or("First open the lesson or the run that you want to share.")?;

@@ -69,8 +69,8 @@ impl LinkPriority {
         let carries_phase1 =
             carries(|message| matches!(message, Message::P1a { .. } | Message::P1b { .. }));
         let is_duel = world.context().options.on_preempted == OnPreempted::Rescout;
-        // In a duel, treat an election as under way until all its p1a and p1b messages have been
-        // delivered, even if the leader has already won.
+        // In a duel, a link keeps the priority of an election for as long as it carries a p1a or a
+        // p1b, even if the leader has already won.
         if leader.is_scouting() || is_duel && carries_phase1 {
             return if is_request { Self::ElectionRequest } else { Self::ElectionReply };
         }

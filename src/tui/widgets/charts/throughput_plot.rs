@@ -54,8 +54,8 @@ pub(crate) struct ThroughputPlot<'a> {
 /// The text below the axis for one event.
 struct EventLabel {
     text: String,
-    /// The label's position within the rows of labels. Row 0 is the bottom row, so that stacked
-    /// labels read from oldest to newest.
+    /// The label's position within the rows of labels. Row 0 is the bottom row, so that older
+    /// labels are stacked above newer ones.
     area: Rect,
 }
 

@@ -128,8 +128,8 @@ impl<'a> TimedRunMetrics<'a> {
     }
 
     fn measurements(&self) -> Measurements {
-        // Add a nanosecond to include the current step, because an interval excludes its end. At 0
-        // s, leave the interval empty, because a rate over one nanosecond would be meaningless.
+        // Add a nanosecond to include the current step, because an interval excludes its end. At
+        // time zero, leave the interval empty, because a rate over one nanosecond is meaningless.
         let end = if self.now.is_zero() { self.now } else { self.now + Duration::from_nanos(1) };
         self.clock.measure(self.time_range(PLOTTED_DURATION).start..end)
     }

@@ -263,8 +263,8 @@ impl RunScreen<'_> {
 
     /// Returns the key hint at the end of the narration. If some messages are
     /// [folded](crate::tui::scene::picture) into dots, `●`, the hint offers to unfold them.
-    /// Otherwise it offers to open the panel, if the panel is hidden. A lesson doesn't need the
-    /// second hint, because its key bar already has that key.
+    /// Otherwise it offers to open the panel, if the panel is hidden. The second hint is omitted
+    /// in a lesson, where the key bar lists that key except on a task and on the student's result.
     fn corner_hint(&self) -> String {
         let has_dots = self.scene.picture.has_crowd_drawn_as_dots()
             && !matches!(self.panel, PanelPlace::Maximized);

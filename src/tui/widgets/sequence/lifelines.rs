@@ -207,8 +207,8 @@ const DELIVERY_MARK: &str = "•";
 const LIFELINE: StyledSymbol = ("│", DIM);
 const LOSS_MARK: StyledSymbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
 
-/// The row of a step. `None` stands for a step above the diagram, and compares as earlier than any
-/// row.
+/// The row of a step. `None` means that the step happened before the diagram's first row. It
+/// compares as less than any row.
 type StepRow = Option<usize>;
 
 /// When each copy of each message in flight was sent, oldest copy first. `T` is a step's number or
