@@ -141,7 +141,7 @@ pub(super) enum Audience {
     Student,
 }
 
-/// The widest diagram that fits on a sheet of paper.
+/// The maximum width of a diagram, which is what fits across a sheet of paper.
 const MAX_DIAGRAM_COLUMNS: u16 = 80;
 /// The maximum height of a sequence diagram, which is about eight sheets of paper. A longer diagram
 /// omits its first steps.

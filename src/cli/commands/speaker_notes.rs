@@ -116,7 +116,8 @@ fn notes_file() -> Option<PathBuf> {
 }
 
 /// Returns the text of the notes window for the current frame. It has the page's title and text,
-/// the speaker notes, the answer to any exercise, and a preview of the next click.
+/// the speaker notes, a question's answer or a task's hints and solution, and a preview of the next
+/// click.
 ///
 /// `covering` is the [session](Session) that is open on top of the lesson, if any. In that case,
 /// the text says how to return to the lesson, and has no preview.

@@ -383,7 +383,7 @@ impl LogError {
     }
 
     /// Quotes the earlier line that contains `span`, and labels the span. Does nothing if that line
-    /// is already quoted, or if [`MAX_EVIDENCE_LINES`] lines are.
+    /// is already quoted, or if the diagnostic already quotes [`MAX_EVIDENCE_LINES`] earlier lines.
     pub(super) fn with_evidence(self, span: Span<'_>, label: impl AsRef<str>) -> Self {
         self.map_diagnostic(|LogDiagnostic { evidence, .. }| {
             let is_quoted = evidence.iter().any(|excerpt| excerpt.line_number == span.line.number);

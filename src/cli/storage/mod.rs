@@ -179,8 +179,8 @@ impl Storage {
         !report.changes.is_empty() || !report.deleted_runs.is_empty()
     }
 
-    /// Reloads the open lesson if `report` shows that its file has changed. Returns `true` if it
-    /// did.
+    /// Reloads the open lesson if `report` shows that its file has changed. Returns `true` if the
+    /// file has changed.
     fn reload_lesson_if_changed(&mut self, app: &mut App, report: &DiskReport) -> bool {
         let Some((file, stamp)) = &report.lesson_path_and_stamp else {
             return false;

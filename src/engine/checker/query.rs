@@ -52,7 +52,7 @@ impl Goal {
     /// For a goal such as "A is chosen for slot 2", returns A if it will never be proposed for that
     /// slot, which makes the goal unreachable.
     ///
-    /// A is never proposed again if every replica has performed it and cached its result, and no
+    /// This holds in correct Paxos if every replica has performed A and cached its result, and no
     /// leader, message or past commander has A for that slot. A
     /// [`BallotSearch`](super::BallotSearch) would overlook this, because it hands commands
     /// directly to the leaders.

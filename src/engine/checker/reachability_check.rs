@@ -75,8 +75,8 @@ enum Stage {
     ByBallot(Box<BallotSearch>),
     /// The fallback where [`BallotSearch`] does not apply. Its budget is too small to prove a "no".
     BreadthFirst(Box<BreadthFirstSearch>),
-    /// The goal can't be reached without a repair. This stage finds out which outages, if any, are
-    /// the cause.
+    /// The goal can't be reached while the current outages, if any, last. This stage finds out
+    /// which of them are the cause.
     DiagnosingOutages(Box<OutageDiagnosis>),
 }
 
@@ -313,8 +313,8 @@ impl NextProposal {
             return None;
         }
         let slot = world.context().options.first_slot;
-        // Every higher ballot must propose a chosen command, even if its leader hears from
-        // acceptors that the goal doesn't mention.
+        // If a command is chosen, every higher ballot must propose it, even if that ballot's leader
+        // hears from acceptors that the goal doesn't mention.
         if let Some(chosen) = wanted.vote_shared_by(start.history().quorum_for_slot(slot), slot)
             && world.context().quorums_intersect()
         {

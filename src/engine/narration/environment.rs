@@ -173,7 +173,7 @@ fn recovered_state_clause(view: &ViewOptions, step: &Step, machine: Machine) -> 
     let fields = machine.processes().flat_map(required_stable_fields);
     let (kept, lost): (Vec<StableField>, Vec<StableField>) =
         fields.partition(|field| context.options.survives_crash(**field));
-    // Start a new sentence if that avoids "A0 crashes and restarts and recovers".
+    // If the machine was up, start a new sentence, to avoid "A0 crashes and restarts and recovers".
     let connector = if step.before.world.is_machine_up(machine) { ". It" } else { " and" };
     match machine {
         Machine::Process(ProcessId::Client(_)) => String::new(),

@@ -9,12 +9,12 @@ use crate::engine::sim::{Action, Envelope, Step};
 
 /// The reason why a step is a milestone.
 ///
-/// A *milestone* is a step that changes the overall situation of the cluster, such as an election
-/// result, a decision or a timeout. Most steps are routine deliveries, such as a vote that doesn't
-/// complete a quorum, and are not milestones. A fault is not a milestone in itself either.
+/// A *milestone* is a step that stands out from the routine deliveries of a run, such as an
+/// election result, a decision, a timeout or a retransmission. A vote that doesn't complete a
+/// quorum is an example of a routine delivery. A fault is not a milestone in itself.
 ///
 /// The application uses milestones to find the interesting steps of a run. For example, the keys
-/// `>` and `<` stop at them.
+/// `>` and `<` stop at most milestones, and also at a few other steps, such as faults.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Milestone {
     /// An invariant became violated.

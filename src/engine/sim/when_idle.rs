@@ -72,9 +72,9 @@ fn ends_by_retransmission_alone(world: &World, wait: &WaitForReply) -> bool {
     }
 }
 
-/// Returns `true` if the commander of `pvalue` can finish without the acceptors that missed its
-/// leader's `p1a`. That is the case if the other acceptors that it can reach will either complete
-/// its quorum or preempt the leader.
+/// Returns `true` if the commander of `pvalue` can reach a quorum without the acceptors that missed
+/// its leader's `p1a`. The replies of the other acceptors will then either complete that quorum or
+/// preempt the leader.
 fn has_quorum_without_missed_p1a(world: &World, pvalue: PValue) -> bool {
     let leader = pvalue.ballot.leader;
     let Some(commander) = world.leader_state(leader).commanders.get(&pvalue) else {

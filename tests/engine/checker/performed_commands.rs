@@ -1,4 +1,4 @@
-//! Without a search, the model checker concludes that a command that has been performed can't be
+//! In some states, the model checker concludes without a search that a performed command can't be
 //! chosen for another slot. Random runs with faults must never contradict that verdict.
 
 use paxoscope::engine::checker::Goal;

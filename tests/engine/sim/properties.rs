@@ -55,8 +55,8 @@ fn assert_enabled_actions_apply_and_round_trip(world: &World) {
 /// Returns settings under which the test fails if hardly any run makes progress.
 fn config() -> ProptestConfig {
     let mut config = unsampled_cases(8);
-    // Allow for many rejected cases. If a quorum needs all the acceptors, a single crash stops the
-    // run.
+    // Allow up to four rejected cases for each required case. Rejections are common, because a
+    // single crash stops a run whose quorum needs all the acceptors.
     config.max_global_rejects = 4 * config.cases;
     config
 }

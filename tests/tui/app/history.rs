@@ -290,7 +290,8 @@ proptest! {
                 continue;
             }
             prop_assert_eq!(tui.press("right").run_tree().current_node_id(), node);
-            // Where steps are ahead, leaving a state gives up a timing that no step has used.
+            // If there are steps ahead, moving away from a step discards a new timing that no step
+            // has used yet.
             prop_assert!(is_timed(&tui) == was_timed || tui.run_tree().steps_ahead() > 0);
         }
     }

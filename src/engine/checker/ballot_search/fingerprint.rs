@@ -48,8 +48,8 @@ impl SortedRun {
     fn hash_search_position(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         hasher.add((self.pass().mode, self.budget, self.late_messages_left));
         hasher.add((self.is_turn_running, canonical.ballot_if_live(self.turn())));
-        // For this goal alone, the commands that the search proposes depend on how many commands
-        // have been created.
+        // `AgreementViolated` is the only goal for which the commands that the search proposes
+        // depend on how many commands have been created.
         if self.pass_context.goal == Goal::AgreementViolated {
             hasher.add(self.world().context().commands.len());
         }
