@@ -15,7 +15,7 @@ use std::fmt;
 
 use itertools::{Itertools, iproduct};
 
-use super::picture::Rejection;
+use super::rejection::Rejection;
 use crate::engine::narration::{
     HideableConcept, ViewOptions, highest_competing_vote, reported_votes,
 };

@@ -10,7 +10,8 @@ use itertools::{Itertools, chain};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::input::SceneInput;
-use super::picture::{MessageState, MessageView, Prominence, Rejection};
+use super::picture::{MessageState, MessageView, Prominence};
+use super::rejection::Rejection;
 use super::run_view::is_displayed;
 use super::story::{Highlight, Story, Subject};
 use crate::engine::protocol::{Ballot, Message, Phase, PhaseRequest, ProcessId};

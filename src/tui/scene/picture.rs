@@ -32,14 +32,14 @@
 //! messages in a crowd, and folds the others. Crowds don't fold while the user is choosing by hand
 //! which messages to deliver.
 
-use std::fmt;
 use std::time::Duration;
 
 use super::box_contents::{Tally, VisibleField};
+use super::rejection::Rejection;
 use crate::engine::protocol::{
     Ballot, Cluster, CommandId, Op, OpResult, ProcessId, QuorumTally, Slot,
 };
-use crate::engine::sim::{Envelope, FailureDetector, Notation, ProcessField, Step, World};
+use crate::engine::sim::{Envelope, FailureDetector, Notation, ProcessField, World};
 use crate::engine::timeline::anchor_in_flight;
 
 /// The cluster as it is drawn.
@@ -263,75 +263,6 @@ pub struct MessageView<'a> {
     pub assigned_row: Option<u8>,
     /// The virtual time until it arrives, in timed mode.
     pub time_to_arrival: Option<Duration>,
-}
-
-/// How a rejection is marked. `Display` gives the note that follows the message.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Rejection {
-    /// The reply rejects this ballot, and carries a higher ballot that can preempt the leader. It
-    /// is drawn in red.
-    Awaited(Ballot),
-    /// The reply rejects this ballot but carries a lower one, because the acceptor has missed or
-    /// forgotten the p1a. It can't preempt the leader, so it is drawn in gray.
-    LowerBallot(Ballot),
-    /// The reply comes too late to preempt the leader. Either the scout or commander has exited, or
-    /// the leader already knows of a ballot that is at least as high. It is drawn in gray.
-    Late,
-    /// The reply was delivered after its scout or commander had exited. It is drawn in gray.
-    Ignored,
-}
-
-impl Rejection {
-    /// Returns how to mark `envelope`, which is in flight in `world`, or `None` if it isn't a
-    /// rejection.
-    pub(super) fn in_flight(world: &World, envelope: &Envelope) -> Option<Self> {
-        let message = &envelope.message;
-        let rejected = message.request_ballot().filter(|_| message.is_rejection())?;
-        let ProcessId::Leader(id) = envelope.to else {
-            return None;
-        };
-        // Check whether the leader already knows of a higher ballot. If several slots are open,
-        // each commander gets a rejection, but only the first rejection preempts the leader.
-        let leader = world.leader_state(id);
-        // Ignore `preempted_by` while the leader is active. A late `adopted` can activate a
-        // preempted leader, which then has to be preempted again.
-        let highest_known =
-            leader.preempted_by.filter(|_| !leader.active).max(Some(leader.ballot_num));
-        let is_old_news = Some(rejected) < highest_known && message.ballot() <= highest_known;
-        Some(if is_old_news || world.is_late_reply(envelope) {
-            Self::Late
-        } else if message.ballot() < Some(rejected) {
-            Self::LowerBallot(rejected)
-        } else {
-            Self::Awaited(rejected)
-        })
-    }
-
-    /// Like [`Self::in_flight`], for a message that `step` sends, delivers or loses.
-    pub(super) fn in_step(step: &Step, envelope: &Envelope) -> Option<Self> {
-        let in_flight = Self::in_flight(&step.before.world, envelope)?;
-        Some(if step.ignores_late_reply() { Self::Ignored } else { in_flight })
-    }
-
-    /// Returns `true` if the rejection can preempt the leader.
-    pub const fn can_preempt(self) -> bool {
-        matches!(self, Self::Awaited(_))
-    }
-
-    /// Returns `true` if the rejection comes too late to preempt the leader.
-    pub const fn is_late(self) -> bool {
-        matches!(self, Self::Late | Self::Ignored)
-    }
-}
-
-impl fmt::Display for Rejection {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Awaited(ballot) | Self::LowerBallot(ballot) => write!(f, "rejects {ballot}"),
-            Self::Late => f.write_str("late"),
-            Self::Ignored => f.write_str("late, ignored"),
-        }
-    }
 }
 
 /// The state of a message.

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::disclosure::{DetailLevel, Disclosure, Spoiler};
 use super::input::{SceneInput, ScreenKind};
-use super::picture::Rejection;
+use super::rejection::Rejection;
 use crate::engine::narration::{ViewOptions, VoteGrid, describe_violation};
 use crate::engine::protocol::Slot;
 use crate::engine::sim::{Envelope, Step, Violation, World};

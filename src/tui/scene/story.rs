@@ -8,8 +8,9 @@
 use itertools::{Itertools, chain};
 
 use super::input::{SceneInput, ScreenKind};
-use super::picture::{PictureMode, Rejection};
+use super::picture::PictureMode;
 use super::queries::{just_sent_messages, last_step_if_reported, shown_delivery};
+use super::rejection::Rejection;
 use super::run_view::is_displayed;
 use crate::engine::narration::Milestone;
 use crate::engine::protocol::ProcessId;

@@ -2,7 +2,8 @@
 //! if it carries a lower ballot.
 
 use paxoscope::engine::protocol::ProcessId;
-use paxoscope::tui::scene::picture::{NodeBadge, Rejection};
+use paxoscope::tui::scene::Rejection;
+use paxoscope::tui::scene::picture::NodeBadge;
 use ratatui::style::Color;
 
 use crate::common::screen::Tui;
