@@ -31,7 +31,7 @@ fn row_of(text: &str, part: &str) -> usize {
 }
 
 #[test]
-fn slide_2_has_a_fan_for_each_broadcast_and_a_bracket_for_each_phase() {
+fn slide_2_has_one_arrow_for_each_broadcast_and_a_bracket_for_each_phase() {
     let mut tui = Tui::lesson(&lesson("slides"));
     tui.enter("j", "2").repeat("page-down", 3);
     insta::assert_snapshot!(tui.text());
@@ -67,7 +67,7 @@ fn next_message_of_a_leader_is_above_the_reply_that_it_did_not_wait_for() {
 }
 
 #[test]
-fn fan_can_point_left_but_never_hides_a_duplicate() {
+fn broadcast_can_point_left_but_never_hides_a_duplicate() {
     let decided = "elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1";
     page(&format!("{decided}; deliver L0>R0; deliver L0>R1")).shows("│◀━┛");
     let text = page("elect L0; duplicate L0>A0; deliver L0>A0; deliver L0>A0").text();

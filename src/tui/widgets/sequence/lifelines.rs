@@ -37,7 +37,7 @@ use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN};
 pub(super) const MIN_LIFELINE_SPACING: usize = 3;
 /// The minimum distance between lifelines at which a broadcast is drawn as a branching arrow. With
 /// less room, its branches would run into the delay lines.
-pub(super) const MIN_SPACING_FOR_FANS: usize = 6;
+pub(super) const MIN_SPACING_FOR_BROADCASTS: usize = 6;
 /// The distance from the point where a broadcast's arrow branches to the receiver's lifeline.
 const BRANCH_LENGTH: usize = 3;
 /// The greatest distance from the end of a dropped message's line to its receiver.
@@ -51,7 +51,7 @@ pub(super) enum DiagramEntry<'a> {
     /// One step.
     Step(&'a Step),
     /// The deliveries of one broadcast to different receivers. There are at least two.
-    Fan(Vec<&'a Step>),
+    Broadcast(Vec<&'a Step>),
     /// Messages that have not arrived. There is at least one.
     InFlight(Vec<&'a Envelope>),
 }
@@ -60,14 +60,14 @@ impl<'a> DiagramEntry<'a> {
     pub(super) const fn height(&self) -> usize {
         match self {
             Self::Blank | Self::Step(_) | Self::InFlight(_) => 1,
-            Self::Fan(_) => 2,
+            Self::Broadcast(_) => 2,
         }
     }
 
     pub(super) fn steps(&self) -> &[&'a Step] {
         match self {
             Self::Step(step) => std::slice::from_ref(step),
-            Self::Fan(steps) => steps,
+            Self::Broadcast(steps) => steps,
             Self::Blank | Self::InFlight(_) => &[],
         }
     }
@@ -76,7 +76,7 @@ impl<'a> DiagramEntry<'a> {
     pub(super) fn messages(&self) -> Vec<&'a Envelope> {
         match self {
             Self::InFlight(envelopes) => envelopes.clone(),
-            Self::Blank | Self::Step(_) | Self::Fan(_) => {
+            Self::Blank | Self::Step(_) | Self::Broadcast(_) => {
                 self.steps().iter().filter_map(|step| delivered_or_dropped_message(step)).collect()
             }
         }
@@ -180,7 +180,7 @@ impl Lifelines<'_> {
             match entry {
                 DiagramEntry::Blank => {}
                 DiagramEntry::Step(step) => canvas.draw_arrow(row, step),
-                DiagramEntry::Fan(steps) => canvas.draw_fan(row, steps),
+                DiagramEntry::Broadcast(steps) => canvas.draw_broadcast(row, steps),
                 DiagramEntry::InFlight(envelopes) => canvas.draw_stubs(row, envelopes),
             }
         }
@@ -377,7 +377,7 @@ impl<'a> Canvas<'a> {
 
     /// Draws a broadcast as a trunk with a branch for each receiver. A single line through all
     /// receivers would look like a message that each receiver passes on to the next.
-    fn draw_fan(&mut self, row: usize, steps: &[&Step]) {
+    fn draw_broadcast(&mut self, row: usize, steps: &[&Step]) {
         let arrow_of = |step| {
             let envelope = delivered_or_dropped_message(step)?;
             Some((self.lifelines.arrow_columns(envelope)?, envelope, step))

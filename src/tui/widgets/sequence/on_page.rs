@@ -22,7 +22,9 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use super::in_panel::{caption_of_steps, lifeline_spacing_beside_captions, message_line};
-use super::lifelines::{DiagramEntry, Lifelines, MIN_SPACING_FOR_FANS, entries_with_start_rows};
+use super::lifelines::{
+    DiagramEntry, Lifelines, MIN_SPACING_FOR_BROADCASTS, entries_with_start_rows,
+};
 use crate::engine::protocol::{Ballot, Phase, PhaseRequest, ProcessId};
 use crate::engine::sim::{ActionClass, Envelope, Step};
 use crate::tui::scene::{RunView, displayed_messages};
@@ -88,8 +90,10 @@ fn page_entries<'a>(
             .take_while(|earlier| is_late_reply_to_sender(run_view, &entry, earlier));
         let index = entries.len() - late_replies.count();
         match (entries[..index].last_mut(), &entry) {
-            (Some(last), DiagramEntry::Step(step)) if continues_fan(lifelines, last, step) => {
-                *last = DiagramEntry::Fan([last.steps(), entry.steps()].concat());
+            (Some(last), DiagramEntry::Step(step))
+                if continues_broadcast(lifelines, last, step) =>
+            {
+                *last = DiagramEntry::Broadcast([last.steps(), entry.steps()].concat());
             }
             _ => entries.insert(index, entry),
         }
@@ -114,12 +118,12 @@ fn has_only_late_replies(run_view: &RunView<'_>, entry: &DiagramEntry<'_>) -> bo
         DiagramEntry::InFlight(replies) => {
             replies.iter().all(|reply| run_view.world().is_late_reply(reply))
         }
-        DiagramEntry::Blank | DiagramEntry::Fan(_) => false,
+        DiagramEntry::Blank | DiagramEntry::Broadcast(_) => false,
     }
 }
 
 /// Returns `true` if `step` delivers the message of `entry` to another receiver.
-fn continues_fan(lifelines: &Lifelines<'_>, entry: &DiagramEntry<'_>, step: &Step) -> bool {
+fn continues_broadcast(lifelines: &Lifelines<'_>, entry: &DiagramEntry<'_>, step: &Step) -> bool {
     let is_same_broadcast = |earlier: &&Step| match (earlier.action.class(), step.action.class()) {
         (ActionClass::Delivery(first), ActionClass::Delivery(second)) => {
             (first.from, &first.message) == (second.from, &second.message)
@@ -129,7 +133,7 @@ fn continues_fan(lifelines: &Lifelines<'_>, entry: &DiagramEntry<'_>, step: &Ste
         _ => false,
     };
     let steps = entry.steps();
-    lifelines.spacing >= MIN_SPACING_FOR_FANS
+    lifelines.spacing >= MIN_SPACING_FOR_BROADCASTS
         && !steps.is_empty()
         && steps.iter().all(is_same_broadcast)
 }
@@ -152,7 +156,7 @@ fn in_flight_entries<'a>(run_view: &RunView<'a>, max_entries: usize) -> Vec<Diag
 fn entry_text(run_view: &RunView<'_>, entry: &DiagramEntry<'_>, width: u16) -> Line<'static> {
     match entry {
         DiagramEntry::Blank => Line::default(),
-        DiagramEntry::Step(_) | DiagramEntry::Fan(_) => {
+        DiagramEntry::Step(_) | DiagramEntry::Broadcast(_) => {
             caption_of_steps(run_view, entry.steps(), width)
         }
         DiagramEntry::InFlight(envelopes) => in_flight_text(run_view, envelopes, width),
@@ -258,7 +262,8 @@ impl<'a> LabeledDiagram<'a> {
         };
         let lifelines_width = usize::from(area.width.checked_sub(left + right)?);
         let spacing = lifelines_width.checked_div(processes.len().checked_sub(1)?)?;
-        if spacing < MIN_SPACING_FOR_FANS || area.height < MIN_HEIGHT_FOR_LABELS_ABOVE_ARROWS {
+        if spacing < MIN_SPACING_FOR_BROADCASTS || area.height < MIN_HEIGHT_FOR_LABELS_ABOVE_ARROWS
+        {
             return None;
         }
         let mut diagram = Self {
@@ -322,7 +327,7 @@ impl<'a> LabeledDiagram<'a> {
     fn arrow_ends(&self, entry: &DiagramEntry<'_>) -> Vec<(usize, usize)> {
         let ends = |envelope| match entry {
             DiagramEntry::InFlight(_) => self.lifelines.in_flight_arrow_columns(envelope),
-            DiagramEntry::Blank | DiagramEntry::Step(_) | DiagramEntry::Fan(_) => {
+            DiagramEntry::Blank | DiagramEntry::Step(_) | DiagramEntry::Broadcast(_) => {
                 self.lifelines.arrow_columns(envelope)
             }
         };
