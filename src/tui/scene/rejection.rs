@@ -11,7 +11,7 @@ use crate::engine::sim::{Envelope, Step, World};
 pub enum Rejection {
     /// The reply rejects this ballot, and carries a higher ballot that can preempt the leader. It
     /// is drawn in red.
-    Awaited(Ballot),
+    Preempting(Ballot),
     /// The reply rejects this ballot but carries a lower one, because the acceptor has missed or
     /// forgotten the p1a. It can't preempt the leader, so it is drawn in gray.
     LowerBallot(Ballot),
@@ -44,7 +44,7 @@ impl Rejection {
         } else if message.ballot() < Some(rejected) {
             Self::LowerBallot(rejected)
         } else {
-            Self::Awaited(rejected)
+            Self::Preempting(rejected)
         })
     }
 
@@ -56,7 +56,7 @@ impl Rejection {
 
     /// Returns `true` if the rejection can preempt the leader.
     pub const fn can_preempt(self) -> bool {
-        matches!(self, Self::Awaited(_))
+        matches!(self, Self::Preempting(_))
     }
 
     /// Returns `true` if the rejection comes too late to preempt the leader.
@@ -68,7 +68,7 @@ impl Rejection {
 impl fmt::Display for Rejection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Awaited(ballot) | Self::LowerBallot(ballot) => write!(f, "rejects {ballot}"),
+            Self::Preempting(ballot) | Self::LowerBallot(ballot) => write!(f, "rejects {ballot}"),
             Self::Late => f.write_str("late"),
             Self::Ignored => f.write_str("late, ignored"),
         }

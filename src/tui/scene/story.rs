@@ -179,13 +179,13 @@ impl<'a> Story<'a> {
     /// the subject at a [`Milestone`]. A page highlights the first of these that it has: a subject
     /// that is in flight, a new broadcast, or the next message.
     pub(super) fn highlight(&self, run: &RunTree) -> Highlight {
-        let is_awaited_rejection = |reply| {
+        let is_timely_rejection = |reply| {
             let rejection = run.last_step().and_then(|step| Rejection::in_step(step, reply));
             self.marks_rejections_and_quorums
                 && rejection.is_some_and(|rejection| !rejection.is_late())
         };
         match self.subject {
-            Some(Subject::Delivered(reply)) if is_awaited_rejection(reply) => Highlight::Subject,
+            Some(Subject::Delivered(reply)) if is_timely_rejection(reply) => Highlight::Subject,
             Some(_) if self.mode.is_free_play() && self.is_at_milestone() => {
                 Highlight::MilestoneSubject
             }

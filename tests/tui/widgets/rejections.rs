@@ -109,7 +109,7 @@ fn red_rejection_always_carries_a_higher_ballot_than_that_of_its_leader() {
     for seed in crate::seeds(crate::full_case_count(20)) {
         play_at_random(seed, (80, 24), |tui| {
             for message in tui.scene().picture.messages {
-                let (ProcessId::Leader(id), Some(Rejection::Awaited(_))) =
+                let (ProcessId::Leader(id), Some(Rejection::Preempting(_))) =
                     (message.envelope.to, message.rejection)
                 else {
                     continue;

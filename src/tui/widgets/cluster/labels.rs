@@ -302,7 +302,7 @@ impl MessageLabel<'_> {
             return [format!(" {what} next"), " next".to_owned()];
         }
         match self.message.rejection {
-            Some(Rejection::Awaited(_) | Rejection::LowerBallot(_)) => {
+            Some(Rejection::Preempting(_) | Rejection::LowerBallot(_)) => {
                 [format!(" ✗ to {to}"), " ✗".to_owned()]
             }
             Some(Rejection::Late | Rejection::Ignored) => [" ✗ late".to_owned(), " ✗".to_owned()],

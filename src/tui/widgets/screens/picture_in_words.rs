@@ -237,7 +237,7 @@ fn describe_message(
 /// with `✗` and "late", but a listener can't see the `✗` and needs the word "rejection".
 pub(super) fn describe_rejection(rejection: Rejection) -> String {
     match rejection {
-        Rejection::Awaited(_) | Rejection::LowerBallot(_) => format!(" {rejection}"),
+        Rejection::Preempting(_) | Rejection::LowerBallot(_) => format!(" {rejection}"),
         Rejection::Late => ", a late rejection".to_owned(),
         Rejection::Ignored => ", a late rejection, ignored".to_owned(),
     }
