@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use paxoscope::lesson::format::Lesson;
 use paxoscope::lesson::{
-    FrameKind, LessonProgress, OutdatedAttempt, built_in_lessons, pseudocode_with_lesson_links,
+    FrameKind, LessonProgress, SavedAttempt, built_in_lessons, pseudocode_with_lesson_links,
 };
 use paxoscope::tui::app::Session;
 
@@ -373,7 +373,7 @@ fn attempt_that_no_longer_replays_is_set_aside_before_a_new_one_replaces_it() {
     let mut progress = sample_page(TASK_PAGE).apply("deliver L1>A0").saved_progress();
     let lines = progress.attempts.get_mut(&progress.page).unwrap();
     lines.push("deliver L1>A0 p2a".to_owned());
-    let outdated = BTreeSet::from([OutdatedAttempt {
+    let outdated = BTreeSet::from([SavedAttempt {
         page: progress.page.clone(),
         actions: lines.clone(),
         is_solution: false,
@@ -398,7 +398,7 @@ fn solution_that_misses_the_goal_or_has_lost_its_page_is_set_aside() {
         let saved = reopen(progress).shows(page).press(">").saved_progress();
         assert!(saved.solutions.is_empty());
         let outdated =
-            OutdatedAttempt { page: page.to_owned(), actions: lines.clone(), is_solution: true };
+            SavedAttempt { page: page.to_owned(), actions: lines.clone(), is_solution: true };
         assert_eq!(saved.outdated_attempts, [outdated].into());
     }
 }

@@ -11,7 +11,7 @@ use std::ops::Range;
 
 use crate::engine::timeline::RunTree;
 use crate::lesson::{
-    FirstAnswer, Help, LessonFrame, LessonProgress, OutdatedAttempt, QuizChoice,
+    FirstAnswer, Help, LessonFrame, LessonProgress, QuizChoice, SavedAttempt,
     frames_for_student_solution,
 };
 
@@ -30,7 +30,7 @@ pub(super) struct StudentWork {
     answers: BTreeMap<String, FirstAnswer>,
     /// The most revealing kind of help that the student has had on each page, by title.
     help: BTreeMap<String, Help>,
-    outdated_attempts: BTreeSet<OutdatedAttempt>,
+    outdated_attempts: BTreeSet<SavedAttempt>,
     /// The titles of the pages whose work was set aside when the lesson was opened.
     newly_outdated_pages: BTreeSet<String>,
 }
@@ -62,9 +62,8 @@ impl StudentWork {
         // Solutions come first, because `set_solution` overwrites the task's attempt.
         for (actions_by_page, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
             for (page, actions) in actions_by_page {
-                // Despite its name, `OutdatedAttempt` here holds work that may still be valid.
                 let work =
-                    OutdatedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
+                    SavedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
                 if !self.try_restore(&work) {
                     self.newly_outdated_pages.insert(page.clone());
                     self.outdated_attempts.insert(work);
@@ -80,7 +79,7 @@ impl StudentWork {
 
     /// Makes `work` the solution or the attempt of its task. Returns `false` if it doesn't fit the
     /// task, or would overwrite other work.
-    fn try_restore(&mut self, work: &OutdatedAttempt) -> bool {
+    fn try_restore(&mut self, work: &SavedAttempt) -> bool {
         let Some((index, run)) = self.replay(&work.page, &work.actions) else {
             return false;
         };
