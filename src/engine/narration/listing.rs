@@ -126,7 +126,7 @@ impl<'a> PseudocodeTrace<'a> {
 
     /// Returns the acceptor's ballot in the delivered `p1b` or `p2b`, which the listings call `b'`.
     pub(super) fn ballot_num_in_reply(&self) -> Option<Ballot> {
-        let (_, ballot) = self.step.delivered_reply()?;
+        let (_, ballot) = self.step.acceptor_reply()?;
         ballot
     }
 

@@ -101,7 +101,7 @@ impl State {
 impl Step {
     /// If this step delivers, drops or duplicates a `p1b` or a `p2b`, returns its sender and its
     /// `ballot_num`.
-    pub(crate) fn delivered_reply(&self) -> Option<(AcceptorId, Option<Ballot>)> {
+    pub(crate) fn acceptor_reply(&self) -> Option<(AcceptorId, Option<Ballot>)> {
         let envelope = self.action.envelope()?;
         let ProcessId::Acceptor(from) = envelope.from else {
             return None;

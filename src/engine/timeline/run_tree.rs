@@ -100,16 +100,16 @@ pub struct RunTree {
     /// ahead.
     pub(super) undone_change: Option<TreeNodeId>,
     /// Overrides the clock for new steps from one node, for example after [`Self::set_timing`].
-    pub(super) unused_timing: Option<UnusedTiming>,
+    pub(super) pending_timing: Option<PendingTiming>,
     /// See [`Self::limit_digits_to`].
     view_for_digits: Option<Arc<ViewOptions>>,
-    /// Counts the changes to the captions and to `unused_timing`.
+    /// Counts the changes to the captions and to `pending_timing`.
     pub(super) edit_count: u64,
 }
 
 /// The clock to use for a new step from `node`. If `clock` is `None`, that step is untimed.
 #[derive(Clone, Debug)]
-pub(super) struct UnusedTiming {
+pub(super) struct PendingTiming {
     node: TreeNodeId,
     clock: Option<Arc<Clock>>,
 }
@@ -134,7 +134,7 @@ impl RunTree {
             size: RunSize::default(),
             captions: IndexMap::default(),
             undone_change: None,
-            unused_timing: None,
+            pending_timing: None,
             view_for_digits: None,
             edit_count: 0,
         }
@@ -215,7 +215,7 @@ impl RunTree {
             run.push_node(self.nodes[node].clone());
         }
         let clock = self.shared_clock().cloned();
-        run.unused_timing = Some(UnusedTiming { node: run.current_node_id(), clock });
+        run.pending_timing = Some(PendingTiming { node: run.current_node_id(), clock });
         run
     }
 
@@ -500,7 +500,7 @@ impl RunTree {
         // Discard a timing change when the user moves away from its node, because recorded steps
         // keep their own timing. Keep a change at the end of the branch, where it still applies to
         // the next new step.
-        self.unused_timing.take_if(|timing| timing.node != current && timing.node != end);
+        self.pending_timing.take_if(|timing| timing.node != current && timing.node != end);
     }
 
     /// Ends the current branch at the current state, so that [`Self::forward`] does nothing. The
@@ -509,7 +509,7 @@ impl RunTree {
         let clock = self.shared_clock().cloned();
         self.nodes.clear_redo();
         self.undone_change = None;
-        self.unused_timing = Some(UnusedTiming { node: self.current_node_id(), clock });
+        self.pending_timing = Some(PendingTiming { node: self.current_node_id(), clock });
     }
 
     fn state_at_node(&self, node: TreeNodeId) -> &State {
@@ -635,7 +635,7 @@ impl RunTree {
                 Some(Arc::new(clock.with_settings(settings, self.world())?))
             }
         };
-        self.unused_timing = Some(UnusedTiming { node: self.current_node_id(), clock });
+        self.pending_timing = Some(PendingTiming { node: self.current_node_id(), clock });
         self.edit_count += 1;
         Ok(())
     }
@@ -667,7 +667,7 @@ impl RunTree {
     }
 
     fn shared_clock(&self) -> Option<&Arc<Clock>> {
-        match (&self.unused_timing, self.redo_node()) {
+        match (&self.pending_timing, self.redo_node()) {
             (Some(timing), _) if timing.node == self.current_node_id() => timing.clock.as_ref(),
             (_, Some(next)) => self.nodes[next].clock_before_step.as_ref(),
             (_, None) => self.nodes.current().clock_after_step.as_ref(),

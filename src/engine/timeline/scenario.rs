@@ -246,9 +246,9 @@ impl RunTree {
         settings: Option<TimingSettings>,
         take_steps: impl FnOnce(&mut Self) -> Result<(), ActionError>,
     ) -> Result<(), ActionError> {
-        let earlier_timing = self.unused_timing.clone();
+        let earlier_timing = self.pending_timing.clone();
         self.set_timing(settings).map_err(ActionError::new)?;
-        take_steps(self).inspect_err(|_| self.unused_timing = earlier_timing)
+        take_steps(self).inspect_err(|_| self.pending_timing = earlier_timing)
     }
 
     /// Returns the steps after step number `step`, as lines for [`Self::apply_line`].

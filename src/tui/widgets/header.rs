@@ -138,16 +138,16 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
         .chosen_headline
         .as_ref()
         .map(|text| highlight_notation_as_chosen(&format!("  {text} "), PLAIN));
-    let mut claim_room = |part: Line<'static>| {
+    let mut take_room = |part: Line<'static>| {
         room = room.checked_sub(part.width())?;
         Some(part)
     };
     // Allocate room to the parts in order of importance.
-    let position = claim_room(Line::from(with_leading_gap(&heading.position)));
-    let warnings = claim_room(cut_out_of_bar(warning_spans(app, &scene.run_view)));
-    let earlier_work = claim_room(Line::from(with_leading_gap(heading.earlier_work)));
-    let chosen_headline = chosen_headline.and_then(&mut claim_room);
-    let lesson = claim_room(Line::from(with_leading_gap(&heading.lesson)));
+    let position = take_room(Line::from(with_leading_gap(&heading.position)));
+    let warnings = take_room(cut_out_of_bar(warning_spans(app, &scene.run_view)));
+    let earlier_work = take_room(Line::from(with_leading_gap(heading.earlier_work)));
+    let chosen_headline = chosen_headline.and_then(&mut take_room);
+    let lesson = take_room(Line::from(with_leading_gap(&heading.lesson)));
     let parts = [warnings, chosen_headline, lesson, earlier_work, position];
     let right: Line<'_> = parts.into_iter().flatten().flatten().collect();
     right.right_aligned().render(area, buf);

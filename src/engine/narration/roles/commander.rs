@@ -19,7 +19,7 @@ impl LeaderStepNarrator<'_> {
         self,
         branch: CommanderBranch,
     ) -> Option<StepDescription> {
-        let (from, acceptor_ballot) = self.step.delivered_reply()?;
+        let (from, acceptor_ballot) = self.step.acceptor_reply()?;
         Some(match branch {
             CommanderBranch::P2bCounted { pvalue, waitfor } => {
                 let commander = self.before.commanders.get(&pvalue)?;

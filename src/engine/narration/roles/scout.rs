@@ -15,7 +15,7 @@ use crate::engine::wording::format_count;
 impl LeaderStepNarrator<'_> {
     /// Describes the step that took `branch`, or returns `None` if another branch describes it.
     pub(super) fn describe_scout_branch(self, branch: ScoutBranch) -> Option<StepDescription> {
-        let (from, ballot_num) = self.step.delivered_reply()?;
+        let (from, ballot_num) = self.step.acceptor_reply()?;
         Some(match branch {
             ScoutBranch::P1bCounted { ballot, .. } | ScoutBranch::P1bPreempted { ballot }
                 if ballot != self.before.ballot_num =>

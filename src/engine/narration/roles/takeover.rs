@@ -266,7 +266,7 @@ impl LeaderStepNarrator<'_> {
     /// voted after it promised. So the sender of an earlier `p1b` is named only if it is the sole
     /// voter for `pvalue` among the acceptors that the scout had counted.
     fn reporter_of(self, ballot: Ballot, pvalue: PValue) -> Option<AcceptorId> {
-        let (sender, _) = self.step.delivered_reply()?;
+        let (sender, _) = self.step.acceptor_reply()?;
         if self.delivered_message()?.reported_pvalues()?.contains(&pvalue) {
             return Some(sender);
         }

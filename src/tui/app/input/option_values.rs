@@ -26,7 +26,7 @@ impl OptionsMenuValues {
     ///
     /// The menu doesn't store these implied changes in its draft. They therefore disappear as soon
     /// as the user reverts the option that caused them.
-    pub(crate) fn with_consequences(&self) -> Self {
+    pub(crate) fn with_implied_changes(&self) -> Self {
         let mut values = self.clone();
         let Cluster { acceptors, clients, .. } = self.cluster;
         if self.cluster.is_colocated {

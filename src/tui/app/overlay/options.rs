@@ -57,7 +57,7 @@ pub struct OptionsMenu {
     selected: usize,
     original: OptionsMenuValues,
     /// The values that the user has picked, without the [changes that they
-    /// imply](OptionsMenuValues::with_consequences).
+    /// imply](OptionsMenuValues::with_implied_changes).
     draft: OptionsMenuValues,
     /// The run's quorums of phase 1 and phase 2, which a reconfiguration may have changed.
     current_quorums: [QuorumTally; 2],
@@ -88,7 +88,7 @@ impl OptionsMenu {
 
     /// Returns the rows of the menu, each with the heading of its group.
     pub fn rows(&self) -> Vec<(&'static str, OptionRow)> {
-        let draft = &self.draft.with_consequences();
+        let draft = &self.draft.with_implied_changes();
         let groups = [
             ("Cluster", cluster_rows(draft.cluster, &draft.protocol, self.quorums_with(draft))),
             ("Reconfiguration", reconfiguration_rows(draft)),
@@ -113,7 +113,7 @@ impl OptionsMenu {
             }
             Some(AppCommand::Move(Move::Confirm)) => {
                 return Ok(Some(AppCommand::ApplyOptions(Box::new(
-                    self.draft.with_consequences(),
+                    self.draft.with_implied_changes(),
                 ))));
             }
             _ => return Err(InputError::UnknownKeyInOptions),
@@ -127,7 +127,7 @@ impl OptionsMenu {
 
     pub(super) fn selected_setting_explanation(&self) -> Vec<String> {
         let mut sentences = vec![self.selected_row().help];
-        if self.draft.with_consequences().differs_in_cluster_or_quorums(&self.original) {
+        if self.draft.with_implied_changes().differs_in_cluster_or_quorums(&self.original) {
             let effect = if self.is_timed_anywhere {
                 "<kbd>Enter</kbd> starts a new run, because a timed run can't be replayed. The \
                  original is kept."
@@ -422,7 +422,7 @@ fn preset_adjuster<T: Copy + Ord>(
 ) -> impl Fn(&mut OptionsMenu, CycleDirection) {
     move |menu, direction| {
         let original = *field(&mut menu.original.clone());
-        let shown = *field(&mut menu.draft.with_consequences());
+        let shown = *field(&mut menu.draft.with_implied_changes());
         let presets = presets.clone().chain([original]);
         let next = match direction {
             CycleDirection::Previous => presets.filter(|preset| *preset < shown).max(),
@@ -434,7 +434,7 @@ fn preset_adjuster<T: Copy + Ord>(
         // value. Otherwise, a standby that only a reconfiguration needs would be stored as the
         // user's own choice, and would remain after the reconfiguration is turned off.
         *field(&mut menu.draft) = original;
-        if menu.draft.with_consequences() != picked.with_consequences() {
+        if menu.draft.with_implied_changes() != picked.with_implied_changes() {
             menu.draft = picked;
         }
     }

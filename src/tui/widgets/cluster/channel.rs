@@ -151,7 +151,7 @@ pub(super) fn route(lane: Rect, trees: &[Tree], plan: Plan) -> Option<Channel> {
         }
         if let Some(label) = fans.iter().find_map(Fan::label) {
             for fan in &mut fans {
-                fan.slide_foot_clear_of(label, plan.bus_depth);
+                fan.slide_foot_for_label(label, plan.bus_depth);
             }
             channel.label = Some(Rect { y: *rows.first()?, ..label });
         }
@@ -288,7 +288,7 @@ fn push_ports_right(fans: &mut [Fan<'_>]) {
 /// Returns each fan that has wires, with the *depth* of its bus: the number of rows between the bus
 /// and the hub.
 ///
-/// A bus normally gets the depth that [`Fan::least_depth`] returns. If it overlaps buses that have
+/// A bus normally gets the depth that [`Fan::preferred_depth`] returns. If it overlaps buses that have
 /// to be nearer the hubs, it goes at least one row beyond them.
 fn bus_depths<'f, 't>(fans: &'f [Fan<'t>], usual_depth: u16) -> Vec<(&'f Fan<'t>, u16)> {
     let mut remaining = fans.iter().filter(|fan| fan.has_wires()).collect_vec();
@@ -298,7 +298,7 @@ fn bus_depths<'f, 't>(fans: &'f [Fan<'t>], usual_depth: u16) -> Vec<(&'f Fan<'t>
         let in_the_way = depths.iter().filter(|(other, _)| fan.overlaps_bus_of(other));
         let depth = in_the_way
             .map(|(_, depth)| depth + 1)
-            .fold(fan.least_depth(fans, usual_depth), u16::max);
+            .fold(fan.preferred_depth(fans, usual_depth), u16::max);
         depths.push((fan, if fan.is_straight() { 0 } else { depth }));
     }
     depths
@@ -400,7 +400,7 @@ impl<'t> Fan<'t> {
     /// choice is just past the label.
     ///
     /// In both cases, the foot goes to the middle of its column if no such place is in the column.
-    fn slide_foot_clear_of(&mut self, label: Rect, usual_depth: u16) {
+    fn slide_foot_for_label(&mut self, label: Rect, usual_depth: u16) {
         let is_own_label = self.ends_in_label();
         let is_blocked =
             |foot: &Foot| usual_depth == 0 && widen(label).contains((foot.x, 0).into());
@@ -418,7 +418,7 @@ impl<'t> Fan<'t> {
 
     /// Returns the depth of this fan's bus if no other bus of `fans` is in its way. A bus that
     /// would run through the delivered label gets a depth of at least 1.
-    fn least_depth(&self, fans: &[Self], usual_depth: u16) -> u16 {
+    fn preferred_depth(&self, fans: &[Self], usual_depth: u16) -> u16 {
         let Some(label) = fans.iter().find_map(Self::label) else {
             return usual_depth;
         };

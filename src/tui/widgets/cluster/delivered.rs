@@ -52,9 +52,9 @@
 //! 3. The other ports are placed as if the label weren't there. `insert_label` then puts the label
 //!    between its two neighbors, and shifts it left if its compact notation needs the room. The
 //!    neighbors move only if the gap between them is narrower than the reserved width.
-//! 4. `slide_foot_clear_of` moves the foot in line with the label if it can, which straightens the
+//! 4. `slide_foot_for_label` moves the foot in line with the label if it can, which straightens the
 //!    trail. It may also move the foot of another fan out of the label's way.
-//! 5. `least_depth` keeps the buses of the waiting messages from running through the label, and
+//! 5. `preferred_depth` keeps the buses of the waiting messages from running through the label, and
 //!    chooses the row in which the trail turns.
 //!
 //! **A reply without a hub** stays at the left edge of its sender's column, and has no trail.

@@ -30,7 +30,7 @@ pub(crate) fn stop_retrying_at_once(play: &mut FreePlay) -> Result<(), InputErro
 }
 
 pub(crate) fn menu_values(play: &FreePlay, shows_outcome: bool) -> OptionsMenuValues {
-    OptionsMenuValues { shows_outcome, ..settings_of(play, play.run()) }.with_consequences()
+    OptionsMenuValues { shows_outcome, ..settings_of(play, play.run()) }.with_implied_changes()
 }
 
 /// Returns the settings that are in effect after all the steps that Space would replay. A bug

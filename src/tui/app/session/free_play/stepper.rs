@@ -41,7 +41,7 @@ impl Stepper {
             timing,
             has_started_branch: false,
         };
-        stepper.settle();
+        stepper.pick_next_step();
         stepper
     }
 
@@ -66,7 +66,7 @@ impl Stepper {
     pub(super) fn navigate(&mut self, movement: impl FnOnce(&mut RunTree)) {
         movement(&mut self.run);
         self.has_started_branch = false;
-        self.settle();
+        self.pick_next_step();
     }
 
     pub(super) fn set_caption(&mut self, text: &str) {
@@ -85,7 +85,7 @@ impl Stepper {
         let old_end = self.last_step_ahead();
         self.record(action, time)?;
         self.has_started_branch = self.has_replaced(old_end);
-        self.settle();
+        self.pick_next_step();
         Ok(())
     }
 
@@ -114,7 +114,7 @@ impl Stepper {
             }
         }
         self.run.jump(position);
-        self.settle();
+        self.pick_next_step();
         Ok(())
     }
 
@@ -131,7 +131,7 @@ impl Stepper {
     ) -> Result<(), InputError> {
         self.run.set_timing(is_timed.then(|| timing.clone()))?;
         self.timing = timing;
-        self.settle();
+        self.pick_next_step();
         Ok(())
     }
 
@@ -148,7 +148,7 @@ impl Stepper {
 
     /// Picks the next step after the run has changed. Also splits any undo group at the current
     /// state, so that undo and redo stop here.
-    fn settle(&mut self) {
+    fn pick_next_step(&mut self) {
         self.run.split_undo_group();
         let run = &self.run;
         (self.due, self.next_action) = if let Some(node) = run.node_to_replay() {

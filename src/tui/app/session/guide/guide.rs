@@ -273,7 +273,7 @@ impl Guide {
         }
         let next_frame = self.frame_index + 1;
         let rewind = match movement {
-            Move::ClickerNext if self.task.is_some() => self.change_task(OpenTask::go_on)?,
+            Move::ClickerNext if self.task.is_some() => self.change_task(OpenTask::redo_or_help)?,
             Move::Hint if self.task.is_some() => self.change_task(OpenTask::give_hint)?,
             _ => {
                 self.move_within_lesson(movement)?;

@@ -132,7 +132,10 @@ impl OpenTask {
 
     /// Handles Page Down by redoing a move that Page Up has undone. If there is no such move,
     /// undoes the student's mistake or shows the next step of a solution.
-    pub(super) fn go_on(&mut self, work: &mut StudentWork) -> Result<Option<Rewind>, InputError> {
+    pub(super) fn redo_or_help(
+        &mut self,
+        work: &mut StudentWork,
+    ) -> Result<Option<Rewind>, InputError> {
         if work.moves_to_retrace(self.frame_index) == 0 {
             return self.undo_mistake_or_show_step(work);
         }
