@@ -45,7 +45,6 @@ use picture::ClusterPicture;
 pub use queries::{
     just_sent_messages, main_content, messages_by_box, reports_new_violation, shown_delivery,
 };
-pub use rejection::Rejection;
 pub use run_view::{RunView, displayed_messages};
 pub use screens::home_menu_picture;
 pub use status_lines::{StatusLine, StatusLineTopic, explain_stall};

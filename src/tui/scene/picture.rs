@@ -35,7 +35,7 @@
 use std::time::Duration;
 
 use super::box_contents::{Tally, VisibleField};
-use super::rejection::Rejection;
+pub use super::rejection::Rejection;
 use crate::engine::protocol::{
     Ballot, Cluster, CommandId, Op, OpResult, ProcessId, QuorumTally, Slot,
 };

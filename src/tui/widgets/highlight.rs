@@ -16,7 +16,7 @@ use super::theme;
 use super::theme::CommandColors;
 use crate::engine::protocol::{Ballot, LeaderId};
 use crate::engine::sim::{Envelope, Notation};
-use crate::tui::scene::Rejection;
+use crate::tui::scene::picture::Rejection;
 
 /// A number that follows one of these words is a reference, not a ballot.
 const REFERENCE_WORDS: [&str; 11] = [

@@ -2,8 +2,7 @@
 //! if it carries a lower ballot.
 
 use paxoscope::engine::protocol::ProcessId;
-use paxoscope::tui::scene::Rejection;
-use paxoscope::tui::scene::picture::NodeBadge;
+use paxoscope::tui::scene::picture::{NodeBadge, Rejection};
 use ratatui::style::Color;
 
 use crate::common::screen::Tui;

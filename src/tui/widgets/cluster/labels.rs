@@ -27,8 +27,9 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Detail, Envelope, Notation};
 use crate::engine::wording::truncate;
 use crate::tui::app::ClickTarget;
-use crate::tui::scene::Rejection;
-use crate::tui::scene::picture::{ClusterPicture, MessageState, MessageView, Prominence};
+use crate::tui::scene::picture::{
+    ClusterPicture, MessageState, MessageView, Prominence, Rejection,
+};
 use crate::tui::widgets::highlight::{highlight_notation, message_style};
 use crate::tui::widgets::text::display_width;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN, REJECTION_FILL, SELECTED};

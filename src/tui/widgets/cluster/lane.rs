@@ -9,8 +9,7 @@ use super::labels::{MessageLabel, WireState};
 use super::lane_column::LaneColumn;
 use super::layout::ClusterLayout;
 use crate::engine::protocol::ProcessId;
-use crate::tui::scene::Rejection;
-use crate::tui::scene::picture::{ClusterPicture, MessageView, Prominence, Stroke};
+use crate::tui::scene::picture::{ClusterPicture, MessageView, Prominence, Rejection, Stroke};
 
 /// The maximum number of folded messages in a [quiet](Lane::is_quiet) lane. With three acceptors,
 /// this covers a takeover, which leaves up to four messages, but not a duel, which has up to six.

@@ -14,10 +14,9 @@ use itertools::{Itertools, chain, izip};
 use crate::engine::narration::{PValueVoteRow, ProofMarks, VoteGrid};
 use crate::engine::sim::{Detail, Envelope, Machine, Notation, ProcessField};
 use crate::engine::wording::join_with_and;
-use crate::tui::scene::Rejection;
 use crate::tui::scene::box_contents::VisibleField;
 use crate::tui::scene::picture::{
-    ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, ProcessBox,
+    ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, ProcessBox, Rejection,
 };
 use crate::tui::scene::{MainContent, Scene};
 use crate::tui::widgets::text::role_name;
