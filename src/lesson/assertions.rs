@@ -120,7 +120,7 @@ fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {
     }
 }
 
-/// Returns the commands chosen for `slot`, or `nothing`.
+/// Returns the names of the commands that are chosen for `slot`, or the word `nothing`.
 pub(super) fn format_chosen_in_slot(slot: Slot, state: &State) -> String {
     let chosen = state.history().chosen_commands_in_slot(slot);
     let commands: BTreeSet<CommandId> = chosen.map(|(command, _)| command).collect();

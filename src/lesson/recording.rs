@@ -1,7 +1,7 @@
 //! Writes a recorded run as a lesson file.
 //!
-//! Each caption, a text that the user attached to a step, becomes a page. The steps after the last
-//! caption get a page for each [`Milestone`], such as an election or a decision.
+//! A caption is a text that the user attached to a step. Each caption becomes a page. The steps
+//! after the last caption get a page for each [`Milestone`], such as an election or a decision.
 
 use std::collections::BTreeSet;
 
@@ -36,11 +36,13 @@ const TEXT_INDENT: &str = "                ";
 /// `accepted`.
 const ALWAYS_SHOWN_ITEMS: &str = r#""leaders.active", "leaders.ballot_num", "leaders.proposals",
         "acceptors.ballot_num", "acceptors.accepted", "acceptors.gc_slot", "rules""#;
-/// Added to `shows` unless the caption asks a question, whose answer these could give away.
+/// Added to `shows` unless the caption asks a question, because these items could give the answer
+/// away.
 const SPOILER_ITEMS: &str = r#""chosen", "status""#;
 /// Added to `shows` if the page's last step involves a replica.
 const REPLICA_ITEMS: &str = r#""replicas.proposals", "replicas.log""#;
-/// Added to `shows` if the page's last step violates an invariant, so that the page says which one.
+/// Added to `shows` if the page's last step violates an invariant, so that the page names the
+/// invariant.
 const VIOLATION_ITEMS: &str = r#""details""#;
 
 /// The maximum number of milestones after the last caption that get their own page.
@@ -110,7 +112,7 @@ impl Recording<'_> {
             .collect();
         milestones.reverse();
         if milestones.len() > MAX_MILESTONES {
-            // Of consecutive decisions, keep only the first.
+            // Keep only the first decision in each series of consecutive decisions.
             let is_decision = |milestone| matches!(milestone, Milestone::Decision(..));
             milestones.dedup_by(|(_, next), (_, first)| is_decision(*next) && is_decision(*first));
             milestones.truncate(MAX_MILESTONES);
@@ -184,7 +186,7 @@ impl Recording<'_> {
             .is_some_and(|caption| first_question(caption).is_none())
     }
 
-    /// Returns the page's `start` and `kind` fields, which get the run from the end of
+    /// Returns the page's `start` and `kind` fields. Together, they move the run from the end of
     /// `previous_steps` to the end of `steps`.
     fn action_fields(&self, steps: &[&Step], previous_steps: &[&Step]) -> Vec<String> {
         let shared = steps
@@ -194,8 +196,8 @@ impl Recording<'_> {
             .count();
         let mut fields = Vec::new();
         if shared < previous_steps.len() {
-            // The page is on another branch than the previous page, so a new run replays the shared
-            // steps.
+            // This page and the previous page are on different branches. Start a new run, and
+            // replay the steps that the two branches share.
             let cluster = format_cluster_and_options(self.run.setup());
             let setup = format_action_list(&steps[..shared]);
             fields.push(format!("start: NewRun({cluster}, setup: {setup})"));
@@ -222,7 +224,7 @@ fn format_page_struct(fields: impl Iterator<Item = String>) -> String {
     format!("        Page(\n{lines}        ),\n")
 }
 
-/// Returns the `say` field that shows `line` as it is. The text is a raw string, so that an author
+/// Returns a `say` field that shows `line` verbatim. The text is a raw string, so that an author
 /// can add quotation marks and backslashes to it.
 fn format_say_field(line: &str) -> String {
     let markdown = escape_markdown(line);

@@ -20,7 +20,7 @@ const MAX_PLAYING_TIME: Duration = Duration::from_secs(5);
 /// A run at the state that is on screen. Only [`Self::get_or_replay`] can be expensive.
 #[derive(Clone, Copy, Debug)]
 pub enum ShownRun<'a> {
-    /// A run that has its steps.
+    /// A run whose steps are already recorded.
     Recorded(&'a RunTree),
     /// The run of a lesson's plot.
     Plotted(&'a PlottedRun),
@@ -64,7 +64,7 @@ impl<'a> ShownRun<'a> {
     /// Returns the run with all its steps.
     ///
     /// For a plot, the first call records the steps, which can take a second and 200 MB. Code that
-    /// turns to a page or draws it must therefore not call this method.
+    /// opens or draws a page with a plot must therefore not call this method.
     pub fn get_or_replay(self) -> &'a RunTree {
         match self {
             Self::Recorded(run) => run,
@@ -87,7 +87,8 @@ pub struct PlottedRun {
     /// time have been played. This is `None` once the whole part has been played.
     played_until: Option<Duration>,
     current: UnrecordedRun,
-    /// All steps to the end of `part`, positioned at `current`.
+    /// The run with all steps up to the end of `part`, recorded on demand. Its current position is
+    /// kept at the same step as `current`.
     recorded: OnceLock<RunTree>,
 }
 
@@ -121,7 +122,7 @@ impl PlottedRun {
         }
     }
 
-    /// Plays the steps that fall due while `elapsed` passes in real time.
+    /// Advances the animation by `elapsed`, which is measured in real time.
     pub fn advance(&mut self, elapsed: Duration) {
         let Some(start) = self.played_until else {
             return;

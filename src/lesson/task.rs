@@ -68,8 +68,8 @@ impl Task {
         earlier.chain([run.state()]).any(|state| self.spec.end_condition().holds(state))
     }
 
-    /// Checks that the task permits `actions` as the next steps. If it limits how often a kind of
-    /// action is used, earlier entries of `actions` count too.
+    /// Checks that the task permits `actions` as the next steps. If the task limits how often a
+    /// kind of action may be used, earlier entries of `actions` count toward that limit too.
     ///
     /// # Errors
     ///
@@ -92,7 +92,7 @@ impl Task {
         self.check_kind_allowed(run, kind).is_ok()
     }
 
-    /// Like [`Self::check_allowed`], for some action of `kind`.
+    /// Like [`Self::check_allowed`], but for a `kind` of action instead of specific actions.
     ///
     /// # Errors
     ///
@@ -105,13 +105,13 @@ impl Task {
         self.spec.check_kind_allowed(kind, &self.action_kinds_so_far(run))
     }
 
-    /// Returns each kind of action that the task allows, and how often if that is limited.
+    /// Returns each kind of action that the task allows, with its limit if it has one.
     pub fn allowed_kinds_and_limits(&self) -> impl Iterator<Item = (ActionKind, Option<usize>)> {
         self.spec.allow.iter().map(|&kind| (kind, self.spec.limit(kind)))
     }
 
-    /// Returns the error for a key that no task allows, such as starting autoplay or adding a
-    /// caption. The error lists the kinds of action that this task does allow.
+    /// Returns an error that lists the kinds of action that this task allows. It is used to refuse
+    /// any other input, such as starting autoplay or adding a caption.
     pub fn refusal_of_other_moves(&self) -> ActionNotAllowed {
         self.spec.refusal_of_other_moves()
     }
@@ -135,7 +135,7 @@ impl Task {
             .with_blocked_message_kinds(self.hidden_messages.clone())
     }
 
-    /// Explains why the goal is no longer reachable, or returns `None` if it may still be.
+    /// Explains why the goal is no longer reachable. Returns `None` if it may still be reachable.
     pub fn dead_end_reason(&self, run: &RunTree, outcome: &SearchOutcome) -> Option<String> {
         if *outcome != SearchOutcome::Exhausted || !self.solution_uses_only_searched_actions() {
             return None;
@@ -220,8 +220,8 @@ impl Task {
         self.solution.iter().map(Action::kind).all(|kind| Budget::SEARCHED_KINDS.contains(&kind))
     }
 
-    /// Returns `true` if a search covers everything the task permits, so that finding nothing
-    /// proves a dead end.
+    /// Returns `true` if the search tries every action that the task permits. A search that finds
+    /// no solution then proves that the state is a dead end.
     fn is_search_exhaustive(&self) -> bool {
         self.spec.allow.iter().all(|kind| match kind {
             ActionKind::Deliver | ActionKind::Drop | ActionKind::Heal | ActionKind::Restart => true,

@@ -1,7 +1,8 @@
 //! Enforces the limits that an author puts on the actions in a [task](super::Task), and checks the
 //! author's own solution against those limits.
 //!
-//! Each `path` here is the task's place in the lesson's file, such as `pages[3].kind`, for errors.
+//! Each `path` here is the task's place in the lesson's file, such as `pages[3].kind`. It is used
+//! in error messages.
 
 use std::fmt::Display;
 
@@ -30,8 +31,8 @@ pub enum ActionNotAllowed {
     /// tells whether the goal is still reachable never tries it.
     #[error("a task picks the ballot for you; omit the ballot number")]
     ExplicitBallot,
-    /// The action restarts a machine that is up. No task allows that, because it would be a crash
-    /// that counts toward no limit.
+    /// The action restarts a machine that is up. No task allows that, because the machine would
+    /// crash first, and that crash would bypass the task's limit on crashes.
     #[error("{0} is up, and a task restarts only nodes that have crashed")]
     RestartWithoutCrash(Machine),
     /// The action is not one of the kinds that the task permits. The list holds the permitted
@@ -101,7 +102,7 @@ impl TaskSpec {
         self.check_kind_allowed(action.kind(), kinds_so_far)
     }
 
-    /// Like [`Self::check_allowed`], for some action of `kind`.
+    /// Like [`Self::check_allowed`], but for a `kind` of action instead of a specific action.
     pub(super) fn check_kind_allowed(
         &self,
         kind: ActionKind,
@@ -195,7 +196,8 @@ pub(super) fn replay_solution(
     Ok(run)
 }
 
-/// Returns the end of the error for a solution that leads to `state`, in which `goal` is false.
+/// Returns the last part of the error message for a solution that misses its `goal`. `state` is the
+/// state in which the solution ends.
 fn describe_missed_goal(goal: &Predicate, state: &State) -> String {
     let describe_slot =
         |slot| format!(" (chosen in slot {slot}: {})", format_chosen_in_slot(slot, state));

@@ -42,8 +42,9 @@ enum TokenTree<'a> {
     Tuple(Vec<Self>),
 }
 
-/// Parses the acceptors' highest votes, for a question to the [model checker](crate::engine::checker):
-/// `A0 1.0 A, A1 2.1 B, A2 none`. A vote may also be written `(5, v1)`, `((1, 0), X)` or `<0.1, 1, A>`.
+/// Parses a question for the [model checker](crate::engine::checker). The question lists each
+/// acceptor's highest vote: `A0 1.0 A, A1 2.1 B, A2 none`. A vote may also be written `(5, v1)`,
+/// `((1, 0), X)` or `<0.1, 1, A>`.
 ///
 /// # Errors
 ///

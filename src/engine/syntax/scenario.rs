@@ -99,14 +99,14 @@ pub struct Autosave {
     /// names are discarded.
     #[serde(skip_serializing_if = "is_default")]
     pub has_gap_in_command_names: bool,
-    /// The origin of the run if it was forked, for example from a page of a lesson. This is `None`
-    /// if the run began in the sandbox.
+    /// The origin of the run if it is an experiment, such as a copy of a lesson's run or a
+    /// counterexample. This is `None` for an ordinary run in the sandbox.
     #[serde(skip_serializing_if = "is_default")]
     pub experiment: Option<SavedExperiment>,
 }
 
-/// The origin of a run that was forked for the user to experiment with, and the parts of the
-/// cluster that the run shows.
+/// The origin of an experiment, such as a copy of a lesson's run or a counterexample, and the parts
+/// of the cluster that the experiment shows.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedExperiment {

@@ -1,6 +1,7 @@
 //! The lesson file format.
 //!
-//! A lesson never spells out a state. It lists actions, and every state shown is their result.
+//! A lesson never describes a state directly. It lists actions, and every state that it shows is
+//! the result of those actions.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -22,7 +23,8 @@ use crate::engine::wording::truncate;
 /// possible run.
 const MAX_FILE_BYTES: usize = 4 << 20;
 const MAX_PAGES: usize = 200;
-/// Students answer with the keys 1 to 9, and one of those keys is needed for the right answer.
+/// The maximum number of wrong answers to a question. Students answer with the keys 1 to 9, and one
+/// of those keys is needed for the right answer.
 const MAX_WRONG_ANSWERS: usize = 8;
 const MAX_PANELS: usize = 2;
 const MAX_ID_LEN: usize = 64;
@@ -188,7 +190,8 @@ impl Lesson {
             return Err(FileError::new(file, None, message));
         }
         let parsed: Result<Self, _> = parse_ron_with_hints(file, text, HINTS);
-        // Of two errors, report the earlier one, because it may have caused the other.
+        // If both checks find an error, report the one that comes first in the file, because it may
+        // have caused the other.
         let mut lesson = match (parsed, first_string_mistake(file, text)) {
             (Err(error), Some(mistake)) if error.position < mistake.position => return Err(error),
             (_, Some(mistake)) => return Err(mistake),
@@ -210,7 +213,8 @@ impl Lesson {
         FieldPath::ROOT.join_field("pages").join_index(index)
     }
 
-    /// Adds the position in the lesson's file to `error`, and names the page that it is on.
+    /// Converts `error` to a [`FileError`] with a line and a column. If the error is on a page, the
+    /// message also names that page.
     pub fn to_file_error(&self, mut error: FieldError) -> FileError {
         if let [PathSegment::Field("pages"), PathSegment::Index(index), ..] = error.path.0[..]
             && let Some(page) = self.pages.get(index)
@@ -317,8 +321,9 @@ impl Lesson {
         self.page_after(previous).or_else(last)
     }
 
-    /// Returns the pages on which a student is graded, each with its number (from 1): the questions
-    /// and tasks. A lecture has none, because its questions are for the whole class.
+    /// Returns the pages on which a student is graded, which are the questions and tasks. Each
+    /// comes with its page number (from 1). A lecture has no such pages, because its questions are
+    /// for the whole class.
     pub fn exercises(&self) -> impl Iterator<Item = (usize, &Page)> {
         let is_lecture = self.track == Some(LessonTrack::Lecture);
         self.shown_pages().filter(move |_| !is_lecture).filter(|(_, page)| page.is_exercise())

@@ -32,8 +32,8 @@ pub struct StyledSpan {
 /// A paragraph or a block of code.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Paragraph {
-    /// What precedes the first line: the indentation, and a list item's `- ` or `1. `. Further
-    /// lines are indented by its length.
+    /// The prefix of the first line: the indentation, and a list item's `- ` or `1. `. The
+    /// following lines are indented by the length of this prefix.
     pub marker: String,
     /// The text, split wherever the style changes.
     pub spans: Vec<StyledSpan>,
@@ -95,7 +95,7 @@ pub(crate) enum MarkdownProblem {
     UnclosedBold,
 }
 
-/// Parses `text` into what the screen shows of it.
+/// Parses `text` into the paragraphs that the screen shows.
 pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
     let mut builder = ParagraphBuilder::default();
     for event in shown_events(text) {
@@ -104,8 +104,8 @@ pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
     builder.paragraphs
 }
 
-/// Returns `text` without its delimiters, and with a line for each paragraph, list item or line of
-/// code. List markers are kept.
+/// Returns `text` without its Markdown delimiters. The result has one line for each paragraph, list
+/// item or line of code. List markers are kept.
 pub fn strip_markdown(text: &str) -> String {
     let to_lines = |Paragraph { marker, spans, .. }| {
         let text: String = spans.into_iter().map(|span| span.text).collect();
@@ -158,7 +158,8 @@ pub fn escape_markdown(line: &str) -> String {
             '\\' | '*' | '`' | '[' | '<' | '&' | '$' => true,
             // The underscore of `ballot_num` can't start emphasis.
             '_' => !markdown.ends_with(|previous: char| previous.is_ascii_alphanumeric()),
-            // These matter only at the start of a line, or after the number of a list item.
+            // These characters are special only at the start of a line, or after the number of a
+            // list item.
             '#' | '>' | '-' | '+' | '~' | '.' | ')' => {
                 markdown.chars().all(|char| char.is_ascii_digit())
             }
@@ -241,7 +242,7 @@ fn first_link_definition(text: &str) -> Option<usize> {
     parser.reference_definitions().iter().map(|(_, definition)| definition.span.start).min()
 }
 
-/// Returns the Markdown that has `line` as its only paragraph.
+/// Returns Markdown that is parsed as a single paragraph, even if `line` looks like a list item.
 pub(crate) fn as_inline(line: &str) -> String {
     format!("{INLINE_PREFIX}{line}")
 }
@@ -272,7 +273,8 @@ fn why_unsupported(event: &Event<'_>, before: &str) -> Option<MarkdownProblem> {
         Event::Start(Tag::Image { .. }) => Some(MarkdownProblem::Image),
         Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_) => Some(MarkdownProblem::Html),
         Event::Start(Tag::Emphasis) if is_in_word => Some(MarkdownProblem::StarInWord),
-        // Each reference would be shown with its address, so a short text could become enormous.
+        // Refuse reference links. Each use would be shown with the full address, so a short text
+        // could become enormous.
         Event::Start(Tag::Link {
             link_type: LinkType::Reference | LinkType::Collapsed | LinkType::Shortcut,
             ..
@@ -327,7 +329,8 @@ fn shown_events(text: &str) -> Vec<Event<'_>> {
     shown
 }
 
-/// Returns the events that show `source` in place of the element that `start` starts.
+/// Returns the events that show an unsupported element as it was typed. `start` is the element's
+/// first event, and `source` is its text.
 fn as_typed(start: &Event<'_>, source: &str) -> Vec<Event<'static>> {
     let text = printable_text(source.trim_end());
     match start {

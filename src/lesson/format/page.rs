@@ -78,12 +78,12 @@ pub struct Page {
     /// The panels that are drawn with the cluster, or in its place.
     #[serde(default)]
     pub panels: Vec<PagePanel>,
-    /// The ballots that the vote grid marks as the m and n of the safety proof.
+    /// The two ballots that the safety proof calls m and n. The vote grid marks them.
     pub proof: Option<ProofBallots>,
 
-    /// Lists the page in the FAQ, with its title as the question.
+    /// The page's entry in the FAQ, if it has one. The FAQ uses the page's title as the question.
     pub faq: Option<FaqListing>,
-    /// The titles of the entries that the FAQ lists first if it is opened from this page.
+    /// The titles of related FAQ entries. If the FAQ is opened from this page, it lists them first.
     #[serde(default)]
     pub related_questions: Vec<LessonText>,
     /// The lines of pseudocode that this page explains. In a built-in lesson, each line links to
@@ -176,8 +176,8 @@ impl PagePanel {
     }
 }
 
-/// What [`PagePanel::Log`] shows besides the proposals and decisions. Only the running replica
-/// with the lowest `slot_out` shows its counters and its window.
+/// What [`PagePanel::Log`] shows besides the proposals and decisions. The counters and the window
+/// are shown for only one replica: the running replica with the lowest `slot_out`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct SlotStripSpec {
@@ -283,7 +283,7 @@ pub struct TimedSpec {
 pub struct TimedPartSpec {
     /// The text, which replaces the previous text.
     pub say: MarkdownText,
-    /// The lines of the timetable. The part ends at the time of the last one.
+    /// The lines of the timetable. The part ends at the time of its last line.
     pub timetable: Vec<TimedLine>,
     /// Assertions about the final state, or about what was measured during the part, such as
     /// `elections: 0 to 2`. The plot's caption shows the first two measurements named here.

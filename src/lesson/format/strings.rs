@@ -16,7 +16,8 @@ struct StringLiteral<'a> {
     offset: usize,
     /// The text between the delimiters, with its escape sequences.
     contents: &'a str,
-    /// The `#` signs of each delimiter, or `None` for an ordinary string.
+    /// For a raw string, the `#` signs in one of its delimiters. This is `None` for an ordinary
+    /// string.
     raw_hashes: Option<&'a str>,
 }
 
@@ -40,8 +41,8 @@ impl StringLiteral<'_> {
     }
 }
 
-/// Returns the first mistake in a string of `source` that RON itself would accept. `file` is the
-/// name to use in the error.
+/// Returns the first mistake in the string literals of `source`. This finds mistakes that the RON
+/// parser would accept. `file` is the name to use in the error.
 pub(super) fn first_string_mistake(file: &str, source: &str) -> Option<FileError> {
     let source = source.trim_start_matches('\u{feff}');
     let (offset, message) =
