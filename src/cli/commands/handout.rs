@@ -147,7 +147,8 @@ const MAX_DIAGRAM_COLUMNS: u16 = 80;
 /// omits its first steps.
 const MAX_SEQUENCE_DIAGRAM_ROWS: u16 = 600;
 
-/// The start of every lesson's handout. It also identifies a file as a handout that may be replaced.
+/// The start of every lesson's handout. It also identifies a file as a handout that may be
+/// replaced.
 const HTML_START: &str = r#"<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

@@ -18,7 +18,9 @@
 //! Can A2 vote for B in ballot 0.1, if A0 and A1 have voted for A in ballot 0.0?
 //!
 //! ```
-//! use paxoscope::engine::checker::{Goal, ReachQuestion, ReachabilityCheck, Verdict, VerdictWriter};
+//! use paxoscope::engine::checker::{
+//!     Goal, ReachQuestion, ReachabilityCheck, Verdict, VerdictWriter,
+//! };
 //! use paxoscope::engine::sim::{Setup, State};
 //! use paxoscope::engine::syntax::parse_reach;
 //!

@@ -87,8 +87,8 @@ impl VoteGrid {
         Self::with_hypothetical_votes(view, state, slot, &[])
     }
 
-    /// Like [`Self::new`], but adds the `hypothetical` votes for `slot`, which the model checker has
-    /// found to be unreachable from `state`.
+    /// Like [`Self::new`], but adds the `hypothetical` votes for `slot`, which the model checker
+    /// has found to be unreachable from `state`.
     pub(crate) fn with_hypothetical_votes(
         view: &ViewOptions,
         state: &State,

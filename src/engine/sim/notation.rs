@@ -35,7 +35,8 @@ impl Detail {
 pub struct Notation {
     /// How much to write.
     pub detail: Detail,
-    /// Whether to surround each command's name with invisible marks that tell the screen to color it.
+    /// Whether to surround each command's name with invisible marks, so that the screen can color
+    /// the name.
     #[doc(hidden)]
     pub colors_command_names: bool,
 }

@@ -75,8 +75,8 @@ macro_rules! predicates {
 predicates! {
     |world, history|
 
-    /// The leader is active: its ballot was adopted, and since then it has not heard of a preemption,
-    /// restarted or begun another election. Two leaders can be active at once.
+    /// The leader is active: its ballot was adopted, and since then it has not heard of a
+    /// preemption, restarted or begun another election. Two leaders can be active at once.
     Active(leader: Pattern<LeaderId>) {
         leader.matching(world.cluster().leaders()).any(|id| world.leader_state(id).active)
     }

@@ -21,8 +21,8 @@ pub(crate) fn action_when_nothing_is_deliverable(
     leader_that_just_pinged: Option<LeaderId>,
 ) -> Option<Action> {
     let wait = WaitForReply::quickest_to_end(world);
-    // Resend a missed `p1a` only after the retransmissions that don't depend on it. Otherwise a lost
-    // `p2a` would seem to require another phase 1.
+    // Resend a missed `p1a` only after the retransmissions that don't depend on it. Otherwise a
+    // lost `p2a` would seem to require another phase 1.
     let can_p1a_wait = wait.as_ref().is_some_and(|wait| ends_by_retransmission_alone(world, wait));
     if !can_p1a_wait && let Some(action) = resend_of_missed_p1a(world) {
         return Some(action);

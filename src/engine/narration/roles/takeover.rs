@@ -1,5 +1,5 @@
-//! Narrates a *takeover*: the step in which a leader's ballot is adopted, and the votes that phase 1
-//! has reported become its proposals.
+//! Narrates a *takeover*: the step in which a leader's ballot is adopted, and the votes that
+//! phase 1 has reported become its proposals.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;

@@ -288,8 +288,8 @@ fn push_ports_right(fans: &mut [Fan<'_>]) {
 /// Returns each fan that has wires, with the *depth* of its bus: the number of rows between the bus
 /// and the hub.
 ///
-/// A bus normally gets the depth that [`Fan::preferred_depth`] returns. If it overlaps buses that have
-/// to be nearer the hubs, it goes at least one row beyond them.
+/// A bus normally gets the depth that [`Fan::preferred_depth`] returns. If it overlaps buses that
+/// have to be nearer the hubs, it goes at least one row beyond them.
 fn bus_depths<'f, 't>(fans: &'f [Fan<'t>], usual_depth: u16) -> Vec<(&'f Fan<'t>, u16)> {
     let mut remaining = fans.iter().filter(|fan| fan.has_wires()).collect_vec();
     let mut depths: Vec<(&Fan<'_>, u16)> = Vec::new();
