@@ -11,7 +11,7 @@ use super::{cluster, main_content};
 use crate::tui::app::App;
 use crate::tui::scene::{MainContent, Scene};
 
-/// The size of a figure that has a plot or a lesson's panels, because those have no natural size.
+/// The size of a figure with a plot or a lesson's panels, neither of which has a natural size.
 const DEFAULT_FIGURE_SIZE: (u16, u16) = (80, 18);
 
 /// Renders the whole screen at the given size, in columns and rows.
@@ -67,8 +67,8 @@ fn apply_display_and_crop(display: DisplayOptions, mut buf: Buffer) -> Buffer {
 
 /// Splits `row` into chunks of cells that can be painted as one piece of text.
 ///
-/// Each non-ASCII symbol is a chunk of its own, because it may come from a fallback font of another
-/// width. The chunk of a wide symbol includes the blank cell that it covers.
+/// Each non-ASCII symbol is a chunk of its own, because it may be drawn in a fallback font with a
+/// different width. The chunk of a wide symbol includes the blank cell that the symbol covers.
 pub fn chunk_cells_by_style(mut row: &[Cell]) -> impl Iterator<Item = &[Cell]> {
     std::iter::from_fn(move || {
         let chunk = row.chunk_by(can_merge_cells).next()?;

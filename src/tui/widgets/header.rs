@@ -28,8 +28,8 @@ use crate::tui::app::App;
 use crate::tui::scene::{RunView, Scene, TextPlacement};
 
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
-/// The columns that are reserved for the verdict on progress. They are enough for the short wording
-/// of any verdict, such as "stuck" without the reason.
+/// The width reserved for the verdict on progress. It fits the short form of any verdict, such as
+/// "stuck" without the reason.
 const MIN_PROGRESS_WIDTH: u16 = 14;
 /// The minimum width for the title. With fewer columns available, the title is left out.
 const MIN_TITLE_WIDTH: u16 = 7;

@@ -60,7 +60,8 @@ fn is_reference_or_quantity(before: &str, after: &str) -> bool {
         || UNITS.contains(&next.trim_end_matches(['.', ',', ';', ':', '?', '!', ')']))
 }
 
-/// Joins `pieces` into as few spans as possible, which are faster to draw.
+/// Builds a line from `pieces`. Adjacent pieces with the same style are merged into one span,
+/// because a line with fewer spans is faster to draw.
 pub(super) fn line_with_merged_spans<'a>(
     pieces: impl IntoIterator<Item = (&'a str, Style)>,
 ) -> Line<'static> {
@@ -75,8 +76,8 @@ pub(super) fn line_with_merged_spans<'a>(
 }
 
 fn token_style(token: &str, style: Style, command_style: CommandStyle) -> Style {
-    // Add no color in reverse video, where it would become the background, nor on a colored
-    // background, where it would be unreadable.
+    // Don't color text that is in reverse video or has a colored background. In reverse video the
+    // color would become the background, and on a colored background it would be unreadable.
     if style.add_modifier.contains(Modifier::REVERSED) || style.bg.is_some() {
         return style;
     }

@@ -22,8 +22,8 @@ use crate::tui::app::{
 /// The usual number of columns between two hints.
 const USUAL_GAP: u16 = 2;
 const MAX_GAP: u16 = 3;
-/// The minimum width of a row whose hints stay [`USUAL_GAP`] apart. In a narrower row, they may be
-/// a single column apart.
+/// The minimum row width at which hints always stay [`USUAL_GAP`] apart. In a narrower row, they
+/// may be a single column apart.
 const MIN_WIDTH_FOR_USUAL_GAP: u16 = 98;
 
 pub(super) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
@@ -75,8 +75,8 @@ const fn is_always_shown(hint: &KeyHint) -> bool {
 /// Splits `row` into a free area and, at its right end, the area for `hints`.
 fn split_off_hint_area(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
     let width = total_hints_width(hints, USUAL_GAP);
-    // Leave no gap if the hints fill the whole row, as "[Esc] cancel" may beside an input field.
-    // The gap would cut off the last letter.
+    // Leave no gap if the hints fill the whole row, because the gap would cut off their last
+    // letter. This can happen to "[Esc] cancel" beside an input field.
     let has_gap = 0 < width && width < row.width;
     Layout::horizontal([Constraint::Fill(1), Constraint::Length(width)])
         .spacing(u16::from(has_gap))

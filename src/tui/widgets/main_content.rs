@@ -28,8 +28,8 @@ use super::{ClickAreas, cluster};
 use crate::lesson::TimedPart;
 use crate::tui::scene::{MainContent, Scene};
 
-/// The number of rows that are reserved for the code panel if they are free. Shorter code gets them
-/// too, so that the boxes above it don't move from step to step.
+/// The number of rows to reserve for the code panel, if there is room. The panel gets them even
+/// when its code is shorter, so that the boxes above it don't move from step to step.
 const RESERVED_CODE_ROWS: u16 = 12;
 /// The rows that are kept for the messages between the boxes. The code takes them only if its first
 /// handler would not fit otherwise.
@@ -160,8 +160,8 @@ pub(super) fn draw_with_grids(
     if let (None, Some(votes)) = (lower, &scene.votes) {
         return votes.render(upper, buf);
     }
-    // Draw the log grid only on the largest side of a partition. On a smaller side, it would
-    // suggest that this side knows those logs.
+    // During a partition, draw the log grid only on the largest side. Drawing it on a smaller side
+    // would suggest that the nodes there know those logs.
     if grids.largest_side.intersects(upper) {
         log_grid(&scene.run_view, upper.as_size()).render(upper, buf);
     }

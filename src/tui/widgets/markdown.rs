@@ -52,7 +52,7 @@ fn paragraph_rows(paragraph: &Paragraph, width: u16) -> Vec<Line<'static>> {
     rows
 }
 
-/// Converts a paragraph of Markdown into a line.
+/// Joins `spans` into one unwrapped line, applying bold, italics and the colors of Paxos notation.
 fn paragraph_to_line(spans: &[StyledSpan]) -> Line<'static> {
     let styled = spans.iter().flat_map(|span| {
         let style = if span.is_bold { BOLD } else { PLAIN };

@@ -1,5 +1,5 @@
-//! Draws the menus: the options, the fault menu, and the pickers (lists that typing filters).
-//! Over a run, a menu is a popup:
+//! Draws the menus: the options, the fault menu, and the pickers. A picker is a list that the user
+//! can filter by typing. While a run is on screen, a menu is a popup:
 //!
 //! ```text
 //! ┏ Turn a bug on or off ━━━━━━━━━━━━━━━━━━━━ 1 of 31 ┓   the title
@@ -78,8 +78,8 @@ pub(super) fn draw_popup(app: &App, backdrop: Rect, buf: &mut Buffer, clicks: &m
     let area = backdrop.centered(Max(size.width), Max(size.height.min(max_height)));
 
     let contents = popup::draw_frame(&list.title, area, backdrop, buf, clicks);
-    // A click outside the popup closes it, except for the options. Closing the options discards the
-    // user's changes, which must not happen because of a stray click.
+    // A click outside the popup closes it, unless it is the options menu. Closing that menu
+    // discards the user's changes, and a stray click must not do that.
     if !matches!(overlay, Overlay::Options(_)) {
         clicks
             .extend(popup::areas_around(area, backdrop).map(|area| (area, ClickTarget::Backdrop)));

@@ -59,7 +59,7 @@ pub struct RenderState {
     shows_whole_text: bool,
     /// Whether a lesson's code or log panel was cut off, or left no room for the cluster.
     is_code_or_log_cut_off: bool,
-    /// Whether the notice has more rows than fit, so that the user can scroll it.
+    /// Whether the notice is too long to fit, in which case the user can scroll it.
     is_notice_cut_off: bool,
 }
 

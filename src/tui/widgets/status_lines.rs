@@ -43,7 +43,7 @@ struct WrappedStatusLine {
 pub(super) struct Narration {
     rows: Vec<Line<'static>>,
     usual_height: u16,
-    /// Whether a notice of several lines has more rows than it was given.
+    /// Whether a multi-line notice needs more rows than it was given.
     pub(super) is_notice_cut_off: bool,
 }
 
@@ -51,8 +51,8 @@ impl Narration {
     /// Fits the lines into `usual_height` rows at the bottom of `area`. Urgent lines may take more.
     pub(super) fn new(app: &App, scene: &Scene<'_>, area: Size, usual_height: u16) -> Self {
         let wrap = |line| WrappedStatusLine::new(scene, line, area.width.saturating_sub(2));
-        // While a popup is open, show only the scene's own lines. The popup displays its
-        // explanation and the notice itself, so that nothing behind it moves.
+        // While a popup is open, show only the scene's own lines, so that nothing moves behind the
+        // popup. The menu's explanation and the notice appear inside the popup.
         let mut lines = if OverlayPlace::of(app) == Some(OverlayPlace::Popup) {
             app.narration_of(scene)
         } else {

@@ -80,7 +80,7 @@ pub(super) fn tab_areas<T: Display>(tabs: &[T], gap: u16, row: Rect) -> impl Ite
 }
 
 /// Breaks `line` into rows of at most `width` columns. Ratatui's own wrapping isn't used because it
-/// breaks only at spaces, which Chinese and Japanese text lacks.
+/// breaks only at spaces, and Chinese and Japanese text has no spaces.
 pub(super) fn wrap_line(line: &Line<'_>, width: u16) -> Vec<Line<'static>> {
     let mut styled_chars =
         line.iter().flat_map(|span| span.content.chars().map(|char| (char, span.style)));

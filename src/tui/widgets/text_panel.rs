@@ -9,8 +9,8 @@
 //!  [2] Wait
 //! ```
 //!
-//! A text that is the main point of its page goes above the cluster instead. On a page without a
-//! cluster, the text is centered.
+//! If the text is the main point of its page, it goes above the cluster instead. On a page without
+//! a cluster, the text is centered.
 
 use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
@@ -33,8 +33,7 @@ const MIN_HEIGHT: u16 = 5;
 /// Maximum panel height at which the vote grid is still shown beside the text.
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
 const MAX_HEIGHT: u16 = 10;
-/// The number of extra rows that a panel may take for feedback, which it shows in addition to its
-/// text.
+/// The number of rows that the panel may add to show feedback along with its text.
 const EXTRA_ROWS_FOR_EXPLANATION: u16 = 3;
 /// Above this screen height, the panel grows by one row for every three rows of the screen.
 const MIN_SCREEN_HEIGHT_TO_GROW: u16 = 28;
@@ -44,7 +43,7 @@ const MAX_CENTERED_TEXT_WIDTH: u16 = 76;
 const MAX_TEXT_WIDTH: u16 = 110;
 /// Number of rows above the text of a title page.
 const TITLE_ROWS: u16 = 4;
-/// The total padding around a text that is above the cluster. Half of it goes on each side.
+/// The total padding around the text when it is above the cluster. Half of it goes on each side.
 const BLANK_COLUMNS_ABOVE_CLUSTER: u16 = 6;
 const BLANK_ROWS_ABOVE_CLUSTER: u16 = 2;
 const EXPLANATION_BAR: &str = "▌";
@@ -78,8 +77,8 @@ impl TextPanelHeight {
     }
 
     /// Makes the panel of `text` tall enough for any of `page_texts`, so that the cluster doesn't
-    /// move when one text replaces another. The panel doesn't grow beyond `spare_rows`, the number
-    /// of rows that the boxes don't need.
+    /// move when the text changes. The panel doesn't grow beyond `spare_rows`, the number of rows
+    /// that the boxes don't need.
     pub(super) fn grown_to_fit(
         self,
         page_texts: &[(TextPanel, Option<VoteGrid>)],
@@ -135,8 +134,8 @@ pub(super) fn draw(
         }
     }
     let text = if required_panel_height(text, area.width) <= area.height { text } else { trimmed };
-    // Leave out the separator if the grade's banner is the first row, where it already sets the
-    // panel apart. Also leave it out if there is no room for both the separator and the banner.
+    // Leave out the separator if the grade's banner is the first row, because the banner already
+    // sets the panel apart. Also leave it out if there is no room for both.
     let has_spare_row = required_panel_height(text, area.width) < area.height;
     let has_separator = text.grade.is_none() || has_spare_row && !text.explanation.is_empty();
     let borders = if has_separator { Borders::TOP } else { Borders::NONE };

@@ -18,8 +18,8 @@ use crate::engine::syntax::is_unprintable;
 pub(super) const PLAIN: Style = Style::new();
 pub(super) const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
 pub(super) const DIM: Style = Style::new().add_modifier(Modifier::DIM);
-/// The item that the user is picking. If nothing is being picked, this style marks the value that
-/// the last step changed.
+/// The style of the item that the user is picking. If nothing is being picked, this style marks the
+/// value that changed in the last step.
 pub(super) const SELECTED: Style = Style::new().add_modifier(Modifier::REVERSED);
 
 /// A crimson red. Plain red would be too close to the dark orange of leader `L1`.
@@ -42,7 +42,7 @@ pub(super) const SUCCESS_FILL: Style = bold_on_background(WHITE, GREEN);
 pub(super) const VIOLATION: Style = bold_on_background(WHITE, VIOLATION_BACKGROUND);
 /// The header's verdict that the cluster is stuck.
 pub(super) const STUCK_FILL: Style = bold_on_background(WHITE, STUCK_BACKGROUND);
-/// The header's verdict that leaders are dueling or that progress is at risk, and a proposal that
+/// Used in the header when leaders are dueling or progress is at risk. Also marks a proposal that
 /// phase 1 has just replaced.
 pub(super) const WARNING_FILL: Style = bold_on_background(BLACK, WARNING_BACKGROUND);
 
@@ -191,7 +191,7 @@ pub struct DisplayOptions {
     pub dims_with_gray: bool,
 }
 
-/// Non-ASCII characters, each group with its replacement.
+/// Groups of non-ASCII characters, each with its ASCII replacement.
 const ASCII_FALLBACKS: &[(&str, char)] = &[
     ("─━–—", '-'),
     ("═", '='),

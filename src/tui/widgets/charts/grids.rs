@@ -113,7 +113,7 @@ pub(crate) fn draw_log_below_divider(run_view: &RunView<'_>, area: Rect, buf: &m
     grid.render(place.intersection(area), buf);
 }
 
-/// Returns the height of the log grid with only its slots and its replicas.
+/// Returns the height of the log grid with only the row of slot numbers and the replicas' rows.
 pub(crate) fn min_log_grid_height(run_view: &RunView<'_>) -> u16 {
     u16::from(run_view.world().cluster().replicas) + 1
 }
@@ -143,8 +143,8 @@ pub(super) fn chosen_cell_span(
 }
 
 /// Returns the text of `cell`. If the text and a gap don't fit in `cell_width` columns, only the
-/// command's name is shortened. The `?`, parentheses or dashes are kept, because a command without
-/// them would look as if it had been performed.
+/// command's name is shortened. Any `?`, parentheses or dashes are kept. Without them, the command
+/// would appear to have been performed.
 pub(super) fn log_cell_span(
     run_view: &RunView<'_>,
     cell: LogCell,
@@ -255,8 +255,8 @@ impl VoteGrid {
     }
 
     pub(crate) fn lines(&self, size: Size) -> Vec<Line<'static>> {
-        // Omit the proof's marks if they don't fit. In the side column of a short screen, their
-        // rows would leave no room even for ballot m.
+        // Omit the proof's marks if they don't fit. In the side column of a short screen, the marks
+        // would take so many rows that not even ballot m could be shown.
         let height_with_marks = VOTE_HEADER_ROWS + self.rows.len() as u16 + self.proof_rows();
         if self.proof.is_some() && height_with_marks > size.height {
             return Self { proof: None, ..self.clone() }.lines(size);

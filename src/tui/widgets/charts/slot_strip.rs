@@ -91,7 +91,8 @@ impl<'a> SlotStrip<'a> {
         rows
     }
 
-    /// Returns what to show of `replica`.
+    /// Returns the parts of the strip to show for `replica`. Only the running replica that is
+    /// furthest behind gets the window and the counters.
     fn spec_for(&self, replica: &Replica) -> SlotStripSpec {
         let running = self.run_view.world().replicas().iter().filter(|node| node.up);
         let furthest_behind = running.min_by_key(|node| node.state.slot_out);
@@ -139,7 +140,8 @@ impl<'a> SlotStrip<'a> {
         )
     }
 
-    /// Returns the bracket over the window of `replica`. An end that is out of view has no corner.
+    /// Returns the bracket over the window of `replica`. If an end of the window is out of view,
+    /// the bracket has no corner on that side.
     fn window_row(&self, replica: &Replica) -> Line<'static> {
         let (window, slots) = (window_of(self.run_view, replica), &self.grid.slots);
         let slots_before = slots.iter().filter(|slot| **slot < window.start).count() as u16;
@@ -234,8 +236,8 @@ impl<'a> SlotStrip<'a> {
         line
     }
 
-    /// Returns the configuration of each slot up to the end of the window, because `replica` can't
-    /// know the acceptors of later slots.
+    /// Returns the configuration of each slot up to the end of the window. Later slots are left
+    /// out, because `replica` can't know their acceptors.
     fn configurations(&self, replica: &Replica) -> impl Iterator<Item = (Slot, Configuration)> {
         let (context, end) =
             (self.run_view.world().context(), window_of(self.run_view, replica).end);

@@ -27,8 +27,8 @@ use crate::tui::widgets::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// The width of the vertical axis with its numbers.
 const SCALE_WIDTH: u16 = 6;
-/// The number of rows that the events' labels must leave free, for the title, the axis and two rows
-/// of bars.
+/// The number of rows that the events' labels may not use. They hold the title, the axis and two
+/// rows of bars.
 const MIN_HEIGHT_WITHOUT_LABELS: u16 = 4;
 /// The minimum height at which elections get their own row. In a shorter plot, they are marked on
 /// the time axis.
@@ -150,8 +150,7 @@ impl ThroughputPlot<'_> {
             .render(area, buf);
     }
 
-    /// Draws the symbol of each event on the `axis`, except that elections go in the row
-    /// `elections`.
+    /// Draws the symbol of each event on the `axis`. Elections go in the `elections` row instead.
     fn draw_marks(&self, axis: Rect, elections: Rect, buf: &mut Buffer) {
         for (time, mark) in self.clock.metrics().marks_since(self.time_range.start) {
             let (symbol, style, row) = match mark {
@@ -173,8 +172,9 @@ impl ThroughputPlot<'_> {
         }
     }
 
-    /// Labels round times on the `axis`, wherever the events' marks have left room. If a mark is
-    /// already at the position of a tick, the mark stays and the tick is omitted.
+    /// Draws ticks on the `axis` at round times, such as `5 s`, wherever the events' marks have
+    /// left room. If a mark is already at the position of a tick, the mark stays and the tick is
+    /// omitted.
     fn draw_ticks(&self, axis: Rect, buf: &mut Buffer) {
         let Range { start, end } = self.time_range;
         let is_wide_enough = |&seconds: &u64| {
@@ -236,7 +236,7 @@ impl ThroughputPlot<'_> {
     }
 }
 
-/// Returns the top of the scale for bars up to `peak`. The possible tops are far apart, so that the
+/// Returns the top of the scale for bars up to `peak`. It is rounded up in large steps, so that the
 /// scale seldom changes.
 fn round_up_scale(peak: f64) -> f64 {
     let peak = peak.max(2.0);

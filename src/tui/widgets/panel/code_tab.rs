@@ -38,7 +38,7 @@ pub(super) fn executed_then_full_code_lines(
 ) -> Vec<Line<'static>> {
     let mut lines = executed_code_lines(run_view, width);
     for line in pseudocode_with_lesson_links(&run_view.world().context().options) {
-        // Every line but a heading links to a lesson's page.
+        // Every line of code links to a lesson's page, so a line without a link is a heading.
         let is_heading = line.page.is_none();
         if is_heading {
             lines.extend([Line::default(), heading_line(line.text, width)]);

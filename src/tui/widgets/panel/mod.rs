@@ -44,7 +44,7 @@ use crate::tui::scene::{RunView, Scene};
 
 /// Minimum width for showing the log grid and the vote grid side by side.
 const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
-/// The room that the tab bar needs for two spaces between its tabs.
+/// The width that the tab bar needs in order to put two spaces between its tabs.
 pub(super) const FULL_TAB_BAR_WIDTH: u16 = 42;
 /// Height of the vote grid, which fits three ballots.
 const VOTE_GRID_ROWS: u16 = 5;
@@ -192,8 +192,9 @@ fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut Cl
     clicks.extend(tab_areas(&tabs, gap, area).zip(targets));
 }
 
-/// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few that are
-/// recorded ahead of the current step. Clamps `scroll` to the run.
+/// Returns the numbers of the steps to list in `rows` rows. Unless the list is scrolled, most of
+/// them are past steps, and a few are recorded steps ahead. Clamps `scroll` so that the list stays
+/// within the run.
 fn clamp_scroll_and_select_steps(
     run_view: &RunView<'_>,
     rows: u16,

@@ -39,7 +39,8 @@ pub struct Announcer {
 
 impl Announcer {
     /// Returns the lines that are new, in reading order. After a move to another page or run, all
-    /// lines count as new, except for an unchanged notice and the keys whose meaning is unchanged.
+    /// lines count as new. Even then, an unchanged notice is not repeated, and neither is a key
+    /// whose meaning is the same as before.
     pub fn announce(&mut self, app: &App) -> Vec<String> {
         let old = std::mem::replace(&mut self.latest, Description::of(app));
         let new = &self.latest;
@@ -231,8 +232,8 @@ fn describe_verdicts(scene: &Scene<'_>) -> Option<String> {
     Some(format!("Safety: {safety}. Progress: {progress}."))
 }
 
-/// When one input has taken many steps, narrates each step after `last_narrated_step`, with its
-/// violations. The newest step is left out, because a status line narrates it.
+/// Narrates each step after `last_narrated_step`, with its violations. This is needed when a single
+/// input takes several steps. The newest step is left out, because a status line narrates it.
 fn narrate_steps_after(last_narrated_step: u32, app: &App) -> Vec<String> {
     let narrates_last_step =
         |scene: &Scene<'_>| scene.narration.iter().any(|line| line.topic.is_last_step());

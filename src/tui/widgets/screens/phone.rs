@@ -39,13 +39,13 @@ use crate::tui::widgets::{
 
 /// Maximum height of a section.
 const MAX_ROWS: u16 = 200;
-/// The width of a section whose lines the browser wraps.
+/// The width at which a section is rendered if the browser will wrap its lines.
 const WIDTH_BEFORE_WRAPPING: u16 = 600;
 const PANEL_ROWS: u16 = 24;
 /// The height of a panel that lists steps. The current step is near the end of the list, so the
 /// whole list has to fit on the screen below the cluster.
 const STEP_LIST_PANEL_ROWS: u16 = 9;
-/// The maximum width of a choice that fits on two lines of a button half as wide as a phone.
+/// The maximum width of a short choice. Such a choice fits on two lines in a half-width button.
 const MAX_SHORT_CHOICE_WIDTH: u16 = 26;
 
 /// A section of a phone's screen.
@@ -155,8 +155,8 @@ pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
             Some(node_list_section(prompt.nodes()))
         }
         Some(Overlay::TargetPrompt(_)) => {
-            // Also list the messages without a digit. A message that can't be delivered has no
-            // digit, but it can still be dropped.
+            // List the messages without a digit too. A message that can't be delivered gets no
+            // digit, but the user may still want to drop it.
             let scene = app.scene()?;
             let mut rows = numbered_messages(&scene);
             rows.extend(unnumbered_messages(&scene).map(Some));
@@ -164,8 +164,8 @@ pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
         }
         None if app.unreachable_votes().is_some() => None,
         None if is_in_task(app) => {
-            // Also list the deliverable messages without a digit. There are only nine digits, and
-            // the task's solution may need a tenth message.
+            // List the deliverable messages even if they have no digit. There are only nine digits,
+            // and the task's solution may need a tenth message.
             let scene = app.scene()?;
             let is_deliverable =
                 |message: &&MessageView<'_>| message.state == MessageState::Deliverable;
@@ -183,7 +183,8 @@ pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
     }
 }
 
-/// Returns one row for each of `nodes`, since a page may not draw their boxes.
+/// Returns a row to tap for each of `nodes`. The user can't always tap a node's box, because a page
+/// may not draw it.
 fn node_list_section(nodes: &[Machine]) -> PhoneSection {
     let size = Size::new(WIDTH_BEFORE_WRAPPING, nodes.len() as u16);
     PhoneSection::render_wrappable(size, |area, buf, clicks| {
@@ -196,7 +197,7 @@ fn node_list_section(nodes: &[Machine]) -> PhoneSection {
 }
 
 /// Returns the messages that have a digit, one per row. An unused digit keeps an empty row, so that
-/// the rows don't shift after a delivery and a double tap can't deliver a second message.
+/// the rows don't shift after a delivery. Otherwise a double tap could deliver a second message.
 fn numbered_messages<'a>(scene: &'a Scene<'a>) -> Vec<Option<&'a MessageView<'a>>> {
     let by_digit: BTreeMap<_, _> = scene
         .picture
@@ -266,7 +267,7 @@ fn has_user_opened_panel(app: &App) -> bool {
 fn title_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> PhoneSection {
     let heading = app.heading();
     let frame = app.session().and_then(Session::frame);
-    // Omit the lesson's name on a question or a task, which needs the room. Also omit it above the
+    // Omit the lesson's name during a question or a task, to save room. Also omit it above the
     // student's result, which already begins with that name.
     let omits_lesson =
         frame.is_some_and(|frame| frame.page_spec().is_exercise() || frame.shows_student_result());

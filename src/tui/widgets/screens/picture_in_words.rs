@@ -22,8 +22,8 @@ use crate::tui::scene::{MainContent, Scene};
 use crate::tui::widgets::text::role_name;
 
 const MAX_LISTED_MESSAGES: usize = 20;
-/// The maximum number of entries that are read from a list in free play, where lists grow without
-/// limit. The panel's State tab has more of the older entries.
+/// The maximum number of list entries to read out in free play. Lists grow without limit there. The
+/// panel's State tab has more of the older entries.
 const MAX_ENTRIES_IN_FREE_PLAY: usize = 3;
 
 pub(super) fn describe_picture(scene: &Scene<'_>) -> Vec<String> {
@@ -71,7 +71,7 @@ fn describe_boxes(notation: Notation, picture: &ClusterPicture<'_>) -> Vec<Strin
 }
 
 /// Returns a leader's election countdown as a separate passage. The countdown changes at every
-/// step, so as part of the box's passage it would cause the whole box to be announced again.
+/// step. If it were part of the box's passage, the whole box would be announced again each time.
 fn describe_countdown(node: &ProcessBox) -> Option<String> {
     let (detector, time_left) = node.election_countdown?;
     let (leader, pings) = (node.name.process, detector.unanswered_pings);
@@ -216,8 +216,8 @@ fn describe_message(
     let name = match message.digit.filter(|_| picture.shows_digits) {
         Some(digit) => &format!("Message {digit}"),
         None if message.is_just_lost() => "Lost",
-        // Mention the highlight only if the user doesn't pick the steps. Otherwise the "Next:" line
-        // already names this message.
+        // Mention the highlight only if the user doesn't pick the steps. When the user does pick
+        // them, the "Next:" line already names this message.
         None if message.is_next && !picture.mode.is_interactive() => "In flight and highlighted",
         None => "In flight",
     };
@@ -232,8 +232,8 @@ fn describe_message(
     text
 }
 
-/// Returns the words that follow a message that is a rejection. The screen marks a late rejection
-/// with `✗` and "late", but a listener can't see the `✗` and needs the word "rejection".
+/// Returns the words to append to a message to say that it is a rejection. The screen marks a late
+/// rejection with `✗` and "late", but a listener can't see the `✗` and needs the word "rejection".
 pub(super) fn describe_rejection(rejection: Rejection) -> String {
     match rejection {
         Rejection::Preempting(_) | Rejection::LowerBallot(_) => format!(" {rejection}"),

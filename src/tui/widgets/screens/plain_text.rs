@@ -97,8 +97,8 @@ pub(super) fn panel_passages(app: &App, scene: &Scene<'_>) -> Vec<String> {
     passages
 }
 
-/// Describes `code` line by line. A screen reader skips indentation, so each line of a handler that
-/// has not run yet starts with its nesting level.
+/// Describes `code` line by line. If a handler has not run yet, each of its lines starts with its
+/// nesting level, because a screen reader skips indentation.
 fn describe_code(code: &OwnerCode) -> String {
     let mut rows = vec![format!("Code of {}.", code.owner)];
     rows.extend(code.variables_before.iter().map(|values| format!("Before the step: {values}.")));

@@ -107,7 +107,7 @@ fn draw_unreachable_votes(
     votes.render(contents, buf);
 }
 
-/// The place of the panel.
+/// Where the tabbed panel is drawn.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum PanelPlace {
     Hidden,
@@ -152,9 +152,9 @@ struct RunScreen<'a> {
     scene: &'a Scene<'a>,
     panel: PanelPlace,
     panel_state: PanelState,
-    /// Whether a page's sequence diagram is on a shorter screen than it was designed for. The
-    /// diagram then also gets the unused rows of the narration and the text. Without those rows, it
-    /// would have no room for the brackets that mark the phases.
+    /// Whether a page shows a sequence diagram and the screen is shorter than the standard size.
+    /// The diagram then also gets the rows that the narration and the text don't use. Without those
+    /// rows, it would have no room for the brackets that mark the phases.
     is_diagram_cramped: bool,
 }
 
@@ -250,8 +250,9 @@ impl RunScreen<'_> {
         needed_height.clamp(min_rows, allotted_height)
     }
 
-    /// Returns where the lesson's text goes, or `None` if there is none or it is covered by the
-    /// maximized panel. With a panel at the bottom, the text always goes below that panel.
+    /// Returns where the lesson's text goes. Returns `None` if there is no text, or if the
+    /// maximized panel covers it. With a panel at the bottom, the text always goes below that
+    /// panel.
     fn text_placement(&self) -> Option<TextPlacement> {
         let placement = self.scene.text_placement?;
         match self.panel {
@@ -263,8 +264,8 @@ impl RunScreen<'_> {
 
     /// Returns the key hint at the end of the narration. If some messages are
     /// [folded](crate::tui::scene::picture) into dots, `●`, the hint offers to unfold them.
-    /// Otherwise it offers to open the panel, if the panel is hidden. The second hint is omitted
-    /// in a lesson, where the key bar lists that key except on a task and on the student's result.
+    /// Otherwise, if the panel is hidden, the hint offers to open it. Lessons omit the panel's
+    /// hint, because their key bar usually lists that key already.
     fn corner_hint(&self) -> String {
         let has_dots = self.scene.picture.has_crowd_drawn_as_dots()
             && !matches!(self.panel, PanelPlace::Maximized);
@@ -417,7 +418,8 @@ const MIN_WIDTH_FOR_SIDE_COLUMN: u16 = 120;
 const MIN_SIDE_COLUMN_WIDTH: u16 = 39;
 /// The border and the padding of the side column.
 const SEPARATOR_WIDTH: u16 = 2;
-/// How much wider than [`COMFORTABLE_BOX_WIDTH`] a box must be for a long message label above it.
+/// The width that a box needs beyond [`COMFORTABLE_BOX_WIDTH`] to fit a long message label above
+/// it.
 const EXTRA_BOX_WIDTH_FOR_LONG_LABELS: u16 = 6;
 /// The largest size of a screen without a panel, such as a slide.
 const MAX_SLIDE_SIZE: Size = Size::new(100, 30);
@@ -439,8 +441,9 @@ fn side_column_width(scene: &Scene<'_>, screen_width: u16) -> Option<u16> {
     // Reserve the width of at least three boxes, because the narration needs that much.
     let boxes = boxes_in_widest_row(scene).max(3);
     let spare = screen_width.checked_sub(boxes * COMFORTABLE_BOX_WIDTH + MIN_SIDE_COLUMN_WIDTH)?;
-    // The boxes first grow to fit long labels. The rest is split evenly between them and the side
-    // column. Once the boxes reach their maximum width, any further width goes to the side column.
+    // The boxes first grow to fit long labels. The remaining width is split evenly between the
+    // boxes and the side column. Once the boxes reach their maximum width, the side column gets the
+    // rest.
     let width_with_half_of_rest =
         MIN_SIDE_COLUMN_WIDTH + spare.saturating_sub(boxes * EXTRA_BOX_WIDTH_FOR_LONG_LABELS) / 2;
     let width = width_with_half_of_rest.max(screen_width.saturating_sub(boxes * MAX_BOX_WIDTH));

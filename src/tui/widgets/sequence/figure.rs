@@ -39,8 +39,8 @@ use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 const MAX_ROWS: usize = 5_000;
 /// The limit on the width of the text beside a step. Only long command names and values reach it.
 const MAX_CAPTION_WIDTH: u16 = 200;
-/// The number of rows above the first step. One row has the names of the processes. The other has
-/// the tails of the arrows whose messages were sent before the first step.
+/// The number of rows above the first step. One row has the names of the processes. If a message
+/// was sent before the first step, its arrow starts in the other row.
 const HEADER_ROWS: u32 = 2;
 
 /// The error for a diagram that would be too long to be of use.
@@ -197,8 +197,8 @@ impl<'a> SequenceFigure<'a> {
         line
     }
 
-    /// Returns a line for each message that is still in flight, or one for all copies of a
-    /// broadcast.
+    /// Returns a line for each message that is still in flight. The messages of a broadcast share
+    /// one line.
     fn in_flight_lines(&self) -> Vec<Line<'static>> {
         let mut broadcasts: BTreeMap<_, Vec<&Envelope>> = BTreeMap::new();
         for &(sent_at, envelope) in &self.sending_steps.in_flight {

@@ -27,7 +27,7 @@ use crate::tui::widgets::highlight::{highlight_notation, rejection_style};
 use crate::tui::widgets::text::{display_width, first_fitting_text};
 use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN};
 
-/// The greatest distance between two lifelines that have captions beside them, in columns.
+/// The maximum distance between two lifelines in a diagram with captions, in columns.
 const MAX_LIFELINE_SPACING: usize = 10;
 /// The width that is reserved for the captions. The lifelines spread out only into the remaining
 /// columns.
@@ -36,8 +36,8 @@ const MIN_CAPTION_WIDTH: usize = "decision(1,A)".len();
 
 /// Returns a header row of lifeline names, followed by one row for each step in `step_numbers`.
 ///
-/// It omits idle processes. To fit in `width` columns, it also omits the lifelines of clients and
-/// then of replicas.
+/// Idle processes are omitted. If the diagram doesn't fit in `width` columns, the clients are
+/// omitted too, and then the replicas if necessary.
 pub(crate) fn sequence_diagram_lines(
     run_view: &RunView<'_>,
     step_numbers: RangeInclusive<u32>,
@@ -79,7 +79,8 @@ pub(crate) fn sequence_diagram_lines(
     lines
 }
 
-/// Returns the distance between `count` lifelines that share `width` columns with the captions.
+/// Returns the distance between lifelines, given that `count` lifelines and the captions must share
+/// `width` columns.
 pub(super) fn lifeline_spacing_beside_captions(count: usize, width: usize) -> usize {
     let spacing = width.saturating_sub(PREFERRED_CAPTION_WIDTH) / count.max(1);
     spacing.clamp(MIN_LIFELINE_SPACING, MAX_LIFELINE_SPACING)
@@ -154,7 +155,7 @@ impl<'a> StepMargin<'a> {
 }
 
 /// Returns the caption of `steps`, which are either one step or the deliveries of one broadcast.
-/// The caption shows the message that is delivered or dropped, and summarizes any other step. A
+/// For a delivery or a drop, the caption is the message. For any other step, it is a summary. A
 /// note such as "chosen" follows if it fits in `width` columns.
 pub(super) fn caption_of_steps(
     run_view: &RunView<'_>,

@@ -133,8 +133,8 @@ impl Lifelines<'_> {
         Some(if from < to { to - gap } else { to + gap })
     }
 
-    /// Returns the columns between which `envelope` is drawn while it is in flight: from its
-    /// sender halfway to the next lifeline.
+    /// Returns the start and end columns of the arrow for a message in flight. The arrow starts at
+    /// the sender and stops halfway to the next lifeline.
     pub(super) fn in_flight_arrow_columns(&self, envelope: &Envelope) -> Option<(usize, usize)> {
         let (from, length) = (self.column(envelope.from)?, self.spacing.div_ceil(2));
         let head = match envelope.from.cmp(&envelope.to) {
@@ -224,8 +224,8 @@ impl<'a, T: Copy> SendingTimes<'a, T> {
         Self(times.collect())
     }
 
-    /// Returns when the oldest copy of `envelope` was sent. Returns `None` if no recorded step has
-    /// sent it, as when a page hides that step.
+    /// Returns when the oldest copy of `envelope` was sent. Returns `None` if no recorded step sent
+    /// it, for example because a page hides the sending step.
     pub(super) fn of_oldest_copy(&self, envelope: &Envelope) -> Option<T> {
         self.0.get(envelope)?.front().copied()
     }
@@ -292,7 +292,7 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Marks the receiver of each message that is lost in the step that sends it.
+    /// Marks the receiver of each message that is lost as soon as it is sent.
     fn mark_losses(&mut self, entries: &[DiagramEntry<'_>]) {
         for (row, entry) in entries_with_start_rows(entries) {
             let run_view = self.lifelines.run_view;
@@ -303,8 +303,8 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws a delay line for each message whose arrow would otherwise be misleading. Such a
-    /// message would seem to be sent after a later step of its sender, or while its sender is down.
+    /// Draws a delay line for each message whose sender has acted since sending it, or is down.
+    /// Without that line, the message would seem to have been sent in the row of its delivery.
     fn draw_delay_lines(&mut self, entries: &[DiagramEntry<'_>]) {
         let worlds = self.lifelines.worlds_before(entries);
         let Some(first_world) = worlds.first() else {

@@ -81,9 +81,8 @@ fn page_entries<'a>(
     let past = steps.filter(is_shown).map(DiagramEntry::Step);
     let mut entries: Vec<DiagramEntry<'_>> = Vec::new();
     for entry in past.chain(in_flight_entries(run_view, max_in_flight_entries)) {
-        // Insert each entry above any late replies to its sender that directly precede it.
-        // Otherwise a p1b that arrives after the quorum would seem to cause the p2a that is drawn
-        // below it.
+        // If the list ends with late replies to this entry's sender, insert the entry above them.
+        // Otherwise a p1b that arrives after the quorum would seem to cause the p2a below it.
         let late_replies = entries
             .iter()
             .rev()
@@ -152,7 +151,7 @@ fn in_flight_entries<'a>(run_view: &RunView<'a>, max_entries: usize) -> Vec<Diag
     groups.into_iter().map(DiagramEntry::InFlight).collect()
 }
 
-/// Returns what `entry` shows, in at most `width` columns.
+/// Returns the text of `entry`, in at most `width` columns.
 fn entry_text(run_view: &RunView<'_>, entry: &DiagramEntry<'_>, width: u16) -> Line<'static> {
     match entry {
         DiagramEntry::Blank => Line::default(),
@@ -300,7 +299,8 @@ impl<'a> LabeledDiagram<'a> {
                 let column = self.column_beside_processes(&entry, label.width());
                 self.push_label(label, column);
             }
-            // A late reply matters little, so its label goes on its arrow instead of a row above.
+            // A late reply is unimportant, so its label shares the arrow's row instead of taking an
+            // extra row above it.
             Some(_) if is_late_arrival => {
                 let (label, (tail, head)) = (self.label(&entry), arrows[0]);
                 let column = tail.saturating_sub(label.width() + 2).max(head + 3);
@@ -394,7 +394,7 @@ impl<'a> LabeledDiagram<'a> {
         }
     }
 
-    /// Returns the phase and the ballot that `entry` belongs to. A late reply belongs to none.
+    /// Returns the phase and the ballot that `entry` belongs to, or `None` for a late reply.
     fn phase_of(&self, entry: &DiagramEntry<'_>) -> Option<(Phase, Ballot)> {
         let envelope = *entry.messages().first()?;
         if has_only_late_replies(self.lifelines.run_view, entry) {
@@ -435,7 +435,8 @@ impl<'a> LabeledDiagram<'a> {
         }
     }
 
-    /// Centers each name above its lifeline, after its role if there is room for all roles.
+    /// Centers each name above its lifeline. If there is room, every name is preceded by its role,
+    /// as in "Leader L0".
     fn draw_names(&self, buf: &mut Buffer) {
         let Lifelines { processes, spacing, .. } = &self.lifelines;
         let with_role = |process: &ProcessId| format!("{} {process}", role_name(*process));
