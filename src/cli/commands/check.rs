@@ -56,9 +56,9 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 
 /// Returns `true` if no two lessons in `files` have the same id, and otherwise prints the clashes.
 ///
-/// The other lessons next to `files`, and in the user's lesson directory, are compared too. A clash
-/// there is only a warning, because the other file may be a backup or the installed version of the
-/// same lesson.
+/// The lessons are also compared with other lessons in the same directories, and with those in the
+/// user's lesson directory. A clash with one of these is only a warning, because the other file may
+/// be a backup or the installed version of the same lesson.
 fn check_ids_are_unique(files: &[PathBuf]) -> bool {
     let mut library = ContentLibrary::default();
     let mut seen = BTreeSet::new();
@@ -193,8 +193,9 @@ fn check_and_summarize_scenario(name: &str, text: &str) -> Result<String, FileEr
     warn_of_unsafe_quorums(name, run.world().context());
     let actions = format_count(run.step_number() as usize, "action", "actions");
     let violation = describe_first_violation(&run).unwrap_or_default();
-    // Warn only about handwritten files, which usually have no saved position. Paxoscope writes a
-    // position into every run that it saves, and in those runs the user chose to skip time.
+    // Warn only about handwritten files, because in a saved run the user skipped time on purpose.
+    // Paxoscope writes a position into every run that it saves, whereas a handwritten file usually
+    // has none.
     if scenario.saved_position.is_none()
         && let Some(step) = run.first_step_that_skips_time()
     {
@@ -206,8 +207,8 @@ fn check_and_summarize_scenario(name: &str, text: &str) -> Result<String, FileEr
     Ok(format!("{actions}{violation}"))
 }
 
-/// Warns if the file `name` sets quorum sizes that allow a phase 1 quorum and a phase 2 quorum to
-/// be disjoint. This is not an error, because unsafe quorums are useful in teaching.
+/// Warns if the quorum sizes in the file `name` allow a phase 1 quorum and a phase 2 quorum to be
+/// disjoint. This is not an error, because unsafe quorums are useful in teaching.
 pub(super) fn warn_of_unsafe_quorums(name: &str, context: &ProtocolContext) {
     if !context.quorums_intersect() {
         let [phase1, phase2] = [Phase::One, Phase::Two]

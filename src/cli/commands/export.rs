@@ -197,8 +197,8 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
         }
         (ExportFormat::Log, _) => {
             let log = export_log(screen_scene(&app).run_view.run.get_or_replay())?;
-            // The first line is the `cluster` event. `check-log` rejects a log with no other
-            // events.
+            // The first line is always the `cluster` event. Fail if that is the only line, because
+            // `check-log` would reject such a log.
             if log.lines().count() == 1 { Err(ExportError::NoEvents) } else { Ok(log) }
         }
     }

@@ -55,8 +55,8 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// If `error` is about an unknown lesson whose name is closest to a reference sheet's, suggests
-/// that sheet instead of a lesson.
+/// If `error` reports an unknown lesson, checks whether the name is closer to the name of a
+/// reference sheet than to any lesson's. If so, the returned error suggests that sheet.
 fn with_reference_sheet_suggestion(error: CliError) -> CliError {
     let CliError::NoSuchLesson { name, suggestion } = error else {
         return error;
@@ -147,8 +147,8 @@ const MAX_DIAGRAM_COLUMNS: u16 = 80;
 /// omits its first steps.
 const MAX_SEQUENCE_DIAGRAM_ROWS: u16 = 600;
 
-/// The start of every lesson's handout. It also identifies a file as a handout that may be
-/// replaced.
+/// The start of every lesson's handout. If an existing file starts this way, it is an earlier
+/// handout and may be replaced.
 const HTML_START: &str = r#"<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -235,8 +235,8 @@ fn page_html(
         // diagram are printed together.
         html += "<section>\n";
         html.extend(heading.take());
-        // Skip text that was just printed. For example, the frame that shows an answer repeats the
-        // question from the end of the previous frame.
+        // Skip text that was just printed. For example, an answer's frame repeats the question that
+        // ended the previous frame.
         if !last_text.ends_with(&frame.text) {
             html += &markdown_to_html(&frame.text);
             last_text = &frame.text;

@@ -70,9 +70,9 @@ pub(crate) fn run_app(
     Ok(exit_code)
 }
 
-/// Prints the student's results for lessons that were opened from files outside the data directory,
-/// such as a homework assignment. [`list_lessons`] can't show these results, because it doesn't
-/// know about those files.
+/// Prints the student's results for lessons whose files are outside the data directory, such as a
+/// homework assignment. [`list_lessons`] can't show these results, because it doesn't know about
+/// those files.
 fn print_results_of_unlisted_lessons(library: &ContentLibrary) -> Result<(), CliError> {
     let listed = storage::user_lesson_files();
     let is_listed = |file: &str| listed.iter().any(|path| file_io::display_path(path) == file);
@@ -100,9 +100,9 @@ struct EffectRunner {
 }
 
 impl EffectRunner {
-    /// Performs `save_effects` at once, instead of adding them to the event loop's queue. A
-    /// `PollFiles` that is already in the queue would run first, and could replace the unsaved work
-    /// with another window's version.
+    /// Performs `save_effects` at once, instead of adding them to the event loop's queue. If they
+    /// were queued, an earlier `PollFiles` would run first, and could replace the unsaved work with
+    /// another window's version.
     fn perform_saves_now(&mut self, app: &mut App, save_effects: Vec<Effect>) {
         for save in save_effects {
             self.perform(app, save);

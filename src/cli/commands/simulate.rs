@@ -186,9 +186,9 @@ impl Args {
         Ok((scenario, file))
     }
 
-    /// Drops the lines of `timetable` that come after the end of the simulation, and adds an empty
-    /// line at the end time so that the clock runs until then. `now` is the virtual time that the
-    /// run has reached by replaying the file's `actions`.
+    /// Drops the lines of `timetable` that come after the end of the simulation. Adds an empty line
+    /// at the end time, so that the clock runs until then. `now` is the virtual time after the
+    /// file's `actions` have been replayed.
     fn lines_to_play(&self, mut timetable: Vec<TimedLine>, now: Duration) -> Vec<TimedLine> {
         let times = timetable.iter().map(|line| line.time).chain([now]);
         let last_time = times.max().filter(|time| !time.is_zero());

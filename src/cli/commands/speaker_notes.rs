@@ -40,8 +40,8 @@ pub(super) fn run() -> Result<ExitCode, CliError> {
 
 fn follow_main_window(mut terminal: DefaultTerminal) -> io::Result<()> {
     let mut input = terminal::InputReader::default();
-    // The notes that were on screen when the user pressed a key here that was meant for the main
-    // window. `STRAY_KEY_ADVICE` is shown until the notes change.
+    // If the user presses a key in this window by mistake, `STRAY_KEY_ADVICE` is shown until the
+    // notes change. To detect that change, remember the notes at the time of the key press.
     let mut notes_at_stray_key = None;
     loop {
         let notes = notes_file().and_then(|path| fs::read_to_string(path).ok());
@@ -53,7 +53,8 @@ fn follow_main_window(mut terminal: DefaultTerminal) -> io::Result<()> {
         terminal.draw(|screen| screen.render_widget(paragraph, screen.area()))?;
         match input.poll_key(POLL_INTERVAL)? {
             Some(Key::Char('q') | Key::Ctrl('c')) => return Ok(()),
-            // Esc doesn't quit either, because a presentation clicker sends it to end a slide show.
+            // No other key quits, not even Esc. A presentation clicker sends Esc to end a slide
+            // show.
             Some(_) => notes_at_stray_key = Some(notes),
             None => {}
         }
@@ -151,7 +152,7 @@ fn notes_text(guide: &Guide, covering: Option<&Session>) -> String {
 }
 
 /// Tells the lecturer how to return from `session` to the lesson. The text includes the step
-/// number, so that each step changes the notes and thereby dismisses [`STRAY_KEY_ADVICE`].
+/// number, so each step changes the notes. That change dismisses [`STRAY_KEY_ADVICE`].
 fn describe_covering_session(session: &Session) -> String {
     let name = if session.guide().is_some() { "An FAQ entry" } else { "An experiment" };
     let step = session.run().step_number();

@@ -62,8 +62,8 @@ impl AcceptorRecord {
     /// Returns the acceptor's highest vote in `slot` at the time that it promised `ballot`.
     ///
     /// This is the vote that the promise reported, unless the promise lists the slot under `chosen`
-    /// or starts at a later slot. The promise was checked against `votes` when it was logged, and
-    /// the acceptor can't have voted below `ballot` since then.
+    /// or starts at a later slot. The two agree because the promise was checked against `votes`
+    /// when it was logged, and the acceptor can't have voted below `ballot` since then.
     pub(super) fn highest_vote_below_ballot(
         &self,
         ballot: LogBallot,
@@ -220,8 +220,8 @@ impl AcceptorRecord {
         Err(error)
     }
 
-    /// Returns advice for a student whose servers keep one entry per slot, and overwrite their vote
-    /// when they learn the decision.
+    /// Returns advice for a student whose servers overwrite their vote when they learn the
+    /// decision. That happens if a server keeps only one entry per slot.
     fn advice_to_report_as_chosen(&self, slot: LogSlot, command: &str) -> String {
         let (name, command) = (&self.name, sanitize_and_quote(command));
         format!(
@@ -285,8 +285,8 @@ impl ChosenCommands {
         }
     }
 
-    /// Adds evidence to `error` that shows which command is chosen for `slot`, or a note if none
-    /// is.
+    /// Adds evidence to `error`, showing which command is chosen for `slot`. If no command is
+    /// chosen, adds a note that says so.
     pub(super) fn add_evidence_to_error(&self, slot: LogSlot, error: LogError) -> LogError {
         let Some((command, vote_line)) = self.by_slot.get(&slot) else {
             return error.with_note(

@@ -20,7 +20,7 @@ use super::replica::ReplicaChecker;
 
 struct Proposal {
     command: Arc<str>,
-    /// Number of distinct acceptors that voted for it.
+    /// Number of distinct acceptors that voted for this proposal.
     vote_count: usize,
     line: LogLine,
 }
@@ -182,8 +182,8 @@ fn check_one_command_per_ballot(
         .with_evidence(earlier.line.field_span("command"), "its first proposal"))
 }
 
-/// Returns the error for a vote whose command was not proposed. `proposal` is what was proposed in
-/// that ballot and slot instead, if anything.
+/// Returns the error for a vote whose command was not proposed. `proposal` is the actual proposal
+/// for that ballot and slot, if there is one.
 fn unproposed_vote_error(
     vote: &PValueEvent,
     proposal: Option<&Proposal>,

@@ -87,7 +87,8 @@ fn validated_quorum_sizes(
         "quorums of {phase1} and {phase2} need not intersect: `phase1_quorum` + `phase2_quorum` \
          must exceed {size}"
     );
-    // Highlight a field that is in the log. If both were absent, the quorums would be majorities.
+    // Highlight a quorum field that the line actually contains. It has at least one of the two,
+    // because the default quorums are majorities, which always intersect.
     let field = match cluster.phase1_quorum {
         Some(_) => "phase1_quorum",
         None => "phase2_quorum",

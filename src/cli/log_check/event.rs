@@ -115,7 +115,7 @@ pub struct SlotEvent {
 }
 
 impl LogEvent {
-    /// Returns the slot that the event is about, or `None` for `cluster` and `promise`.
+    /// Returns the event's slot, or `None` for `cluster` and `promise`.
     pub fn slot(&self) -> Option<LogSlot> {
         match self {
             Self::Cluster(_) | Self::Promise(_) => None,

@@ -57,8 +57,8 @@ impl QuorumCheck<'_> {
         line: &LogLine,
     ) -> CheckResult {
         let PValueEvent { ballot, slot, .. } = *proposal;
-        // A promise omits the votes below its `from_slot`, so in those slots it counts only if the
-        // command is already chosen.
+        // A promise omits the votes below its `from_slot`. In those slots, the promise counts
+        // toward the quorum only if the command is already chosen.
         let (usable_reports, unusable_reports): (Vec<_>, Vec<_>) = self
             .acceptors
             .values()
@@ -198,8 +198,8 @@ impl QuorumCheck<'_> {
     }
 }
 
-/// Adds a hint for a `server` that is both leader and acceptor, and may have counted its own
-/// promise or vote without logging it.
+/// Adds a hint for a `server` that is both leader and acceptor. Such a server may have counted its
+/// own promise or vote without logging it.
 fn add_hint_about_unlogged_own_reply(error: LogError, server: &str, kind: EventKind) -> LogError {
     error.with_note(
         NoteKind::Help,

@@ -45,17 +45,17 @@ use parse::LogReader;
 
 /// Checks a log, and returns its event counts if no event breaks a rule.
 ///
-/// For a given cluster size, and apart from map lookups, time and memory are linear in the size of
-/// the log.
+/// For a given cluster size, time and memory are linear in the size of the log, not counting the
+/// cost of map lookups.
 ///
 /// # Errors
 ///
 /// Returns an error for the first violation, for the first line that is not in the log format, or
 /// if reading fails. Nothing after that point is read.
 ///
-/// Lines that don't start with `{` are skipped. If a skipped line looks like an event, for example
-/// an event with a timestamp in front, the error is about that line. It takes precedence over any
-/// other result.
+/// Lines that don't start with `{` are skipped. A skipped line may still look like an event, for
+/// example if it is an event with a timestamp in front. The error then reports that line, and takes
+/// precedence over any other result.
 pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     let mut reader = LogReader::new(input);
     let outcome = check_events(&mut reader);

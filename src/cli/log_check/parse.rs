@@ -11,7 +11,7 @@ use super::event::{EventKind, LogBallot, LogEvent, LogLine, LogPValue, LogSlot, 
 /// Maximum length of a line. It bounds memory use on input without newlines.
 const MAX_LINE_BYTES: usize = 256 << 20;
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
-/// The word `event` in UTF-16 of either byte order, when it is read as UTF-8.
+/// How the word `event` appears if a UTF-16 file, in either byte order, is read as UTF-8.
 const EVENT_IN_UTF16: &str = "e\0v\0e\0n\0t";
 
 pub(super) struct LogReader<R> {
@@ -38,8 +38,8 @@ impl<R: BufRead> LogReader<R> {
                 return Err(utf16_error(line.number));
             }
             if line.text.starts_with('{') {
-                // Parse the bytes, to reject invalid UTF-8. In `line.text` it has become U+FFFD,
-                // which could make two different commands equal.
+                // Parse the raw bytes, so that invalid UTF-8 is rejected. `line.text` has U+FFFD in
+                // place of invalid bytes, so two different commands could look equal there.
                 return match serde_json::from_slice(bytes) {
                     Ok(event) => Ok(Some((event, line))),
                     Err(error) => Err(unparsable_line_error(&line, &error)),

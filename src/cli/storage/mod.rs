@@ -51,7 +51,7 @@ pub(crate) fn random_number() -> u64 {
 pub(crate) struct Storage {
     jobs: Sender<Job>,
     awaited_report: Option<AwaitedReport>,
-    /// The stamp that each custom lesson's file had when it was last read, by path. A stamp is
+    /// The stamp of each custom lesson's file when it was last read, keyed by path. A stamp is
     /// never compared with the current time, because the file system's clock may be wrong.
     lesson_stamps: BTreeMap<String, FileStamp>,
 }

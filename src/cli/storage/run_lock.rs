@@ -32,7 +32,8 @@ impl RunLock {
         Ok(Self { file, path })
     }
 
-    /// Returns `false` if someone has removed the lock file, so that the lock no longer works.
+    /// Returns `true` if the lock file still exists. If someone has removed it, the lock no longer
+    /// works.
     pub(super) fn file_still_exists(&self) -> bool {
         self.path.exists()
     }

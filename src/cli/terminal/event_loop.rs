@@ -137,8 +137,9 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
             }
             next_input = self.input_reader.poll(PENDING_EVENT_TIMEOUT)?;
         }
-        // Move `PollFiles` to the end, so that it runs after any `Save`. `PollFiles` loads what
-        // other Paxoscope processes have saved, which could overwrite our unsaved changes.
+        // Move `PollFiles` to the end, so that it runs after any `Save`. `PollFiles` loads the data
+        // that other Paxoscope processes have saved. If it ran first, that data could overwrite our
+        // unsaved changes.
         effects.sort_by_key(|effect| *effect == Effect::PollFiles);
         Ok(effects)
     }

@@ -15,8 +15,8 @@ use crate::tui::app::Key;
 
 /// Characters that follow each other within this time belong to one burst.
 const BURST_GAP: Duration = Duration::from_millis(3);
-/// How long to wait for the next character of an escape sequence or a paste, which a slow
-/// connection may delay.
+/// How long to wait for the next character of an escape sequence or a paste. A slow connection may
+/// delay that character.
 const SLOW_CONNECTION_DELAY: Duration = Duration::from_millis(100);
 /// A burst is split at this length, so that endless input can't freeze the screen.
 const MAX_BURST_BYTES: usize = 4_096;
@@ -63,9 +63,9 @@ impl InputReader {
         }
     }
 
-    /// Reads the rest of an escape sequence after an Esc, and returns the key that it encodes. This
-    /// is needed because crossterm reports a sequence that arrives slowly, such as the up arrow's
-    /// `Esc [ A`, as separate keys.
+    /// Reads the rest of an escape sequence after an Esc, and returns the key that it encodes. If a
+    /// sequence arrives slowly, crossterm reports it as separate keys. For example, the up arrow
+    /// becomes `Esc`, `[` and `A`.
     ///
     /// Returns [`Key::Esc`] if no sequence follows, and `None` if the sequence is unknown or
     /// incomplete.
@@ -86,9 +86,9 @@ impl InputReader {
         Ok(None)
     }
 
-    /// Reads the burst that begins with `first`. If the burst contains a word (see
-    /// [`ends_with_word`]), it is returned as a paste, followed by Enter if it ends with a line
-    /// break. Otherwise its characters are returned as separate keys, one per call to `poll`.
+    /// Reads the burst that begins with `first`. A burst that contains a word (see
+    /// [`ends_with_word`]) is returned as a paste. If the paste ends with a line break, Enter
+    /// follows it. Any other burst is returned as separate keys, one per call to `poll`.
     fn finish_burst(&mut self, first: char) -> io::Result<Option<Input>> {
         let (mut text, mut is_paste) = (String::from(first), false);
         while text.len() < MAX_BURST_BYTES {

@@ -58,8 +58,8 @@ pub(super) struct DiskReport {
     pub(super) error: Option<String>,
     /// A sentence that tells the user that a file was moved to a backup.
     pub(super) notice: Option<String>,
-    /// What other windows have saved, oldest first. For a saved run, this may be just the summary
-    /// that the menu of saved runs shows, without the recorded steps.
+    /// What other windows have saved, oldest first. A saved run may lack its recorded steps,
+    /// because the menu of saved runs needs only a summary.
     pub(super) changes: Vec<SaveData>,
     /// The file stems of the runs whose files have been deleted.
     pub(super) deleted_runs: Vec<String>,

@@ -19,8 +19,9 @@ impl Worker {
         files.iter().map(|path| read_run_for_listing(path)).collect()
     }
 
-    /// Returns the file stems of the runs whose files have disappeared since the last call, except
-    /// for runs that are waiting to be written. If such a file is restored later, it counts as new.
+    /// Returns the file stems of the runs whose files have disappeared since the last call. Runs
+    /// that are waiting to be written are left out. If a deleted file is restored later, it counts
+    /// as new.
     pub(super) fn take_deleted_runs(&mut self) -> Vec<String> {
         let is_run = |path: &Path| path.parent().is_some_and(|dir| dir.ends_with(RUNS_DIR));
         let deleted: Vec<_> = self
@@ -37,8 +38,8 @@ impl Worker {
             .collect()
     }
 
-    /// Tries to lock `run`, and returns its text along with the result of that attempt. If the run
-    /// has changes that are not written yet, the text includes them.
+    /// Tries to lock `run`, and returns the run's text along with the result of locking. The text
+    /// includes any changes that are not written yet.
     pub(in crate::cli::storage) fn lock_and_read_run(
         &mut self,
         run: &SaveFileKey,
