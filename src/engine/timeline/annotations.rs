@@ -36,8 +36,8 @@ impl RunTree {
         self.split_into_branches(|node| self.first_child(node))
     }
 
-    /// Returns the step that best identifies, in a list, the branch that ends at `end`. Returns
-    /// `None` if the tree has no steps.
+    /// Returns the step that best describes a branch in a list of branches. `end` is the branch's
+    /// last node. Returns `None` if the tree has no steps.
     ///
     /// Only the steps after the branch's last fork are considered, because other branches share the
     /// earlier ones. The result is the first of those steps that begins a change by the user, such
@@ -174,7 +174,7 @@ impl RunTree {
         }
         let first = self.current_node_id();
         // Don't record a single delivery as an undone change, whether it was typed or picked with a
-        // key. It only chooses the order of the messages, so a replay should still take it.
+        // key. A delivery only decides the order of the messages, so a replay should not bypass it.
         let is_one_delivery =
             first == last && matches!(self.last_action(), Some(Action::Deliver(_)));
         let has_moved = self.back();
@@ -232,8 +232,8 @@ impl RunTree {
 // Replaying recorded steps.
 impl RunTree {
     /// Returns the node of the recorded step that a replay takes next. That is normally the next
-    /// step ahead. If that step begins the undone change, the result is instead the newest other
-    /// step from this state that is not in an undo group.
+    /// step ahead. If that step begins the undone change, the replay bypasses it. The result is
+    /// then the newest step from this state that is not in an undo group.
     ///
     /// Returns `None` if there is no such step, or if the step was recorded with timing settings
     /// other than the current ones.
@@ -247,8 +247,9 @@ impl RunTree {
             .last()
     }
 
-    /// Takes the step that a replay or a redo would begin with, if its action is `action`. The step
-    /// keeps its recorded time. Returns `false` if there is no such step.
+    /// If `action` is already recorded as the next step, moves to that step and returns `true`.
+    /// Both the next step of a replay and the next step of a redo are considered. The step keeps
+    /// its recorded time.
     pub(crate) fn replay_if_ahead(&mut self, action: &Action) -> bool {
         let mut candidates = self.node_to_replay().into_iter().chain(self.redo_node());
         let Some(node) = candidates.find(|&node| {
@@ -259,8 +260,8 @@ impl RunTree {
         let was_undone = self.undone_change == Some(node);
         self.jump(node);
         // If this step begins the undone change, remove it from the group and leave the rest of the
-        // change undone. A change may begin with a step that would have happened anyway, such as an
-        // election.
+        // change undone. Taking this step doesn't mean that the user wants the change back, because
+        // a change may begin with a step that would have happened anyway, such as an election.
         if was_undone
             && let Some(rest) = self.redo_node().filter(|&next| self.continues_undo_group(next))
         {

@@ -19,8 +19,8 @@ use crate::engine::sim::Envelope;
 pub struct Bundle {
     sender_and_receiver: [ProcessId; 2],
     kind: MessageKind,
-    /// The message's own ballot, and the ballot of the request that it makes or answers. The two
-    /// differ only in a rejection.
+    /// The message's own ballot, and the ballot of the request (the message itself, or the one that
+    /// it answers). The two differ only in a rejection.
     ballots: [Option<Ballot>; 2],
 }
 
@@ -39,11 +39,11 @@ impl Bundle {
 /// The message that each of the keys 1 to 9 delivers.
 ///
 /// - In a [`Bundle`], only the oldest deliverable message has a digit.
-/// - As an exception, a newly sent message gets its own digit if the bundle then has just two
-///   messages. It loses the digit if the bundle grows to three, or if a crash or partition blocks
+/// - As an exception, a newly sent message gets its own digit if it is one of only two messages in
+///   its bundle. It loses the digit if the bundle grows to three, or if a crash or partition blocks
 ///   its delivery.
 /// - When a message loses its digit, usually by being delivered, the digit passes to the next
-///   message of the bundle. If there is no such message, it passes to the message's reply.
+///   message of the bundle. If the bundle has no next message, the digit passes to the reply.
 /// - If all nine digits are in use, further messages wait for a free digit.
 #[derive(Clone, Debug, Default)]
 pub struct Digits {
@@ -113,7 +113,8 @@ impl Digits {
         messages: &[(&Arc<Envelope>, bool)],
     ) -> Option<Arc<Envelope>> {
         let bundle = Bundle::of(old_owner);
-        // The rest of the bundle is older than the reply, so this search prefers the bundle.
+        // `messages` is sorted oldest first, and the reply has only just been sent. The search
+        // therefore finds the bundle's next message, if there is one, before it reaches the reply.
         let (successor, _) = messages.iter().find(|&&(envelope, is_new)| {
             let is_same_bundle = bundle.is_some() && Bundle::of(envelope) == bundle;
             let is_reply = is_new && (envelope.from, envelope.to) == (old_owner.to, old_owner.from);

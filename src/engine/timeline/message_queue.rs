@@ -51,8 +51,8 @@ enum LinkPriority {
     /// An ordinary request to an acceptor. It comes late, so that the reply to one request is
     /// delivered before the next request. That keeps few messages in flight.
     ToAcceptor,
-    /// A link with messages that are left over from an election. It comes last, so that they aren't
-    /// delivered between the end of the election and the winner's phase 2.
+    /// A link with messages that are left over from an election. It comes last, so that those
+    /// messages aren't delivered between the end of the election and the winner's phase 2.
     Leftover,
 }
 
@@ -74,9 +74,10 @@ impl LinkPriority {
         if leader.is_scouting() || is_duel && carries_phase1 {
             return if is_request { Self::ElectionRequest } else { Self::ElectionReply };
         }
-        // In a duel, rejections get no special priority. The first rejection starts a new election,
-        // and the old ballot's remaining requests would then be rejected in the middle of that
-        // election. With equal priorities, those requests go first because they are older.
+        // In a duel, rejections get no special priority. If they did, the first rejection would
+        // start a new election at once, and the old ballot's remaining requests would be rejected
+        // in the middle of it. With equal priorities, those requests go first because they are
+        // older.
         if !is_duel && carries(Message::is_rejection) {
             return Self::Rejection;
         }
@@ -85,17 +86,17 @@ impl LinkPriority {
         // win, for example if a partition cuts it off.
         let active = world.cluster().leaders().filter(|&id| world.leader_state(id).active);
         let successor = world.current_leader_among(active).filter(|other| other.id != leader.id);
-        // While the successor is in phase 2, the messages of the other leaders wait. A duel is the
-        // exception, because it continues only if the loser is rejected before the winner has
-        // collected its votes.
+        // While the successor is in phase 2, the messages of the other leaders wait. They don't
+        // wait in a duel, because a duel continues only if the loser is rejected before the winner
+        // has collected its votes.
         let waits_for_successor =
             !is_duel && successor.is_some_and(|successor| !successor.commanders.is_empty());
         if waits_for_successor || is_request && carries_phase1 {
             return Self::Leftover;
         }
-        // Don't delay the requests of a leader that has been replaced but is still active. It would
-        // receive more proposals in the meantime, and would pile up p2a messages that can't
-        // succeed.
+        // Don't delay the requests of a leader that has been replaced but is still active. During
+        // the delay, that leader would receive more proposals, and would pile up p2a messages that
+        // can't succeed.
         let is_outdated = leader.active && successor.is_some();
         if is_request && !is_outdated { Self::ToAcceptor } else { Self::Ordinary }
     }
@@ -156,7 +157,8 @@ impl MessageQueue {
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
         let deliverable =
             self.messages.values().map(Arc::as_ref).filter(|envelope| !world.is_held(envelope));
-        // Hundreds of messages may wait on one link, and its priority depends on all of them.
+        // Compute each link's priority only once. It depends on all of the link's messages, and
+        // there may be hundreds of them.
         let mut priorities = FxHashMap::default();
         let most_urgent = deliverable.min_set_by_key(|&&Envelope { from, to, .. }| {
             let is_slow = world.is_slow(from) || world.is_slow(to);

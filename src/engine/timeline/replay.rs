@@ -6,13 +6,13 @@
 //!
 //! - An added process imitates an old one, its [template](Templates). Its messages are delivered or
 //!   dropped together with the template's, and it joins the template's side of a partition.
-//! - A leader that reached a quorum in the original run may need more replies in the replay. Before
-//!   the next step, it gets replies from added acceptors, or replies that the original delivers
-//!   only later. If there aren't enough, the replay stops early.
+//! - A leader that reached a quorum in the original run may need more replies in the replay. These
+//!   extra replies are delivered before the next step. They either come from added acceptors, or
+//!   are replies that the original delivers later. If there aren't enough, the replay stops early.
 //!
 //! A run's *current step* is the one that the user is looking at, and need not be its last. If that
-//! step completed a quorum in the original, the extra replies are not delivered yet, so the user
-//! sees that the leader would still be waiting.
+//! step completed a quorum in the original, the replay doesn't deliver the extra replies yet. The
+//! user can thus see that the leader would still be waiting.
 
 use std::cmp::max_by_key;
 use std::collections::{BTreeMap, BTreeSet};
@@ -167,23 +167,24 @@ struct Replayer<'a> {
     imitates_drops: bool,
     /// The number of steps that precede the latest undo group in the replay.
     length_before_undo_group: u32,
-    /// Replies from added acceptors that were held back so that the original's reply could complete
-    /// the quorum. They are delivered before the next step.
+    /// Postponed replies from added acceptors. They are held back so that the same reply completes
+    /// the quorum in both runs, and are delivered before the next step.
     postponed_replies: Vec<Action>,
     /// For each message, the index of the last step that delivers it in the original.
     last_delivery_index: BTreeMap<MessageKey, usize>,
 }
 
 impl Replayer<'_> {
-    /// Replays `step` of the original, after the added steps that it needs. Returns `Break` if the
-    /// replay can't go on.
+    /// Replays `step` of the original, first taking any added steps that it needs. Returns `Break`
+    /// if the replay can't go on.
     fn replay_step(&mut self, step: &Step) -> ControlFlow<()> {
         for delivery in std::mem::take(&mut self.postponed_replies) {
             _ = self.apply(delivery);
         }
         self.complete_quorum()?;
         let length_before = self.replay.run.step_number();
-        // The added processes go first, so that the replay ends on the same step as the original.
+        // The added processes go first, so that the original's action is the last step in both
+        // runs.
         self.repeat_for_imitators(step);
         self.repeat_original_action(step)?;
         self.replay.length_before_each_step.push(length_before);
@@ -198,9 +199,9 @@ impl Replayer<'_> {
         ControlFlow::Continue(())
     }
 
-    /// If the original step that was just replayed is in an undo group, adds its steps in the
-    /// replay to the corresponding group. `length_before` is the length that the replay had before
-    /// those steps.
+    /// Mirrors the original's undo groups in the replay. If the original step that was just
+    /// replayed is in a group, the replay's new steps join the corresponding group. `length_before`
+    /// is the replay's length before those steps.
     fn copy_undo_group(&mut self, length_before: u32) {
         let node = self.original.nodes.current_branch()[self.replay.length_before_each_step.len()];
         match self.original.nodes[node].undo_position {
@@ -332,8 +333,8 @@ impl Replayer<'_> {
             }
             _ => Vec::new(),
         };
-        // If `step` completed a quorum in the original, it should be the step that does so here
-        // too. An added acceptor's reply that would complete the quorum first is postponed.
+        // If `step` completed a quorum in the original, the same step should complete it in the
+        // replay. So postpone an added acceptor's reply if it would complete the quorum first.
         let phase_instance = MessageKey::delivered_by(step).map(|key| key.phase_instance);
         let completed_phase =
             phase_instance.filter(|phase_instance| phase_instance.is_completed_by(step));

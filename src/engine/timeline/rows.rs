@@ -48,7 +48,7 @@ impl LabelRows {
         self.is_crowded
     }
 
-    /// Returns the rows of the next state, which has these `digits`.
+    /// Returns the rows for the next state, given that state's `digits`.
     pub(super) fn updated_for(&self, digits: &Digits) -> Self {
         let anchors = digits.envelopes().map(|envelope| envelope.map(anchor_in_flight));
         let is_acceptor = |process: &ProcessId| matches!(process, ProcessId::Acceptor(_));
@@ -66,9 +66,9 @@ impl LabelRows {
         for (place, anchor) in places.iter_mut().zip(anchors) {
             place.take_if(|(old_anchor, _)| {
                 let has_left_anchor = Some(*old_anchor) != anchor;
-                // While `is_crowded` is set, the screen ignores these rows and draws an acceptor's
-                // only label in row 0. Assign row 0 to that label when the flag is cleared, so that
-                // the label doesn't jump.
+                // While `is_crowded` is set, the screen ignores these rows. If an acceptor has a
+                // single label, the screen draws it in row 0. So when the flag is cleared, assign
+                // row 0 to that label to keep it from jumping.
                 let needs_first_row = has_crowd_ended && is_acceptor(old_anchor);
                 has_left_anchor || needs_first_row
             });

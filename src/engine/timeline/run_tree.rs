@@ -36,7 +36,7 @@ const MAX_EVENTS: usize = 250_000;
 /// with the messages in flight, so this limits how long a file takes to load.
 const MAX_IN_FLIGHT_SUM: usize = 20_000_000;
 
-/// What counts toward the size limit of a run, summed over the steps of all its branches.
+/// The quantities that count toward a run's size limit, summed over the steps of all its branches.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct RunSize {
     pub(super) steps: usize,
@@ -45,7 +45,7 @@ pub(super) struct RunSize {
 }
 
 impl RunSize {
-    /// Counts a step that had `events`, and led to `world`.
+    /// Counts a step. `events` are the step's events, and `world` is its result.
     pub(super) fn add_step(&mut self, events: &[Event], world: &World) {
         self.steps += 1;
         self.events += events.len();
@@ -96,8 +96,8 @@ pub struct RunTree {
     size: RunSize,
     /// The texts that are attached to steps, in the order in which they were first written.
     pub(super) captions: IndexMap<TreeNodeId, String, FxBuildHasher>,
-    /// The first step of the most recently undone change. It is cleared when that step is no longer
-    /// ahead.
+    /// The first step of the most recently undone change. This field is cleared when that step is
+    /// no longer ahead.
     pub(super) undone_change: Option<TreeNodeId>,
     /// Overrides the clock for new steps from one node, for example after [`Self::set_timing`].
     pub(super) pending_timing: Option<PendingTiming>,
@@ -434,8 +434,8 @@ impl RunTree {
         self.nodes[node].action()
     }
 
-    /// Returns the virtual time of the step that leads to `node`, or `None` if it is untimed. Time
-    /// starts at zero after an untimed step.
+    /// Returns the virtual time of the step that leads to `node`, or `None` if that step is
+    /// untimed. If timed mode is turned on after an untimed step, the clock starts at zero.
     pub fn time_at_node(&self, node: TreeNodeId) -> Option<Duration> {
         Some(self.nodes[node].clock_after_step.as_ref()?.now())
     }
@@ -497,9 +497,9 @@ impl RunTree {
         // Forget the undone change once it is no longer ahead. The user has then either redone it
         // or moved to another branch.
         self.undone_change.take_if(|&mut node| !self.nodes.is_ahead_of_cursor(node));
-        // Discard a timing change when the user moves away from its node, because recorded steps
-        // keep their own timing. Keep a change at the end of the branch, where it still applies to
-        // the next new step.
+        // Discard a timing change when the user moves away from the node where it was made, because
+        // recorded steps keep their own timing. If the change was made at the end of the branch,
+        // keep it, because it still applies to the next new step.
         self.pending_timing.take_if(|timing| timing.node != current && timing.node != end);
     }
 
@@ -640,8 +640,8 @@ impl RunTree {
         Ok(())
     }
 
-    /// Returns the number of the first step that moved the clock past a scheduled action. For
-    /// example, a crash at 90 ms does so if a delivery was still due at 50 ms.
+    /// Returns the number of the first step that moved the clock past a scheduled action. An
+    /// example is a crash at 90 ms while a delivery was still due at 50 ms.
     #[doc(hidden)]
     pub fn first_step_that_skips_time(&self) -> Option<u32> {
         let late_node = self.path_after_step(0).into_iter().find(|&id| {
@@ -674,8 +674,8 @@ impl RunTree {
         }
     }
 
-    /// Returns `true` if the step that leads to `node` was taken with the settings of the current
-    /// clock, or if both are untimed.
+    /// Returns `true` if the step that leads to `node` was taken with the current timing settings.
+    /// An untimed step matches if timed mode is now off.
     pub(super) fn has_current_timing(&self, node: TreeNodeId) -> bool {
         let clock = self.nodes[node].clock_before_step.as_deref();
         clock.map(Clock::settings) == self.clock().map(Clock::settings)

@@ -21,10 +21,11 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
     run.clock()?.next_action(run.world())
 }
 
-/// Returns the next step of the default schedule. Steps that were undone have no effect on it.
+/// Returns the next step of the default schedule. Undone steps don't affect the result.
 ///
-/// The messages from one process to another form a *link*, and stay in order. Links are served in
-/// the following order of classes. Within a class, the oldest message goes first.
+/// The messages from one process to another form a *link*, and stay in order. Each link belongs to
+/// one of the classes below, and earlier classes are served first. Within a class, the oldest
+/// message goes first.
 ///
 /// 1. Links between the acceptors and a leader in phase 1, replies before requests. Of the
 ///    acceptors that will make up its quorum, the one with the latest vote is asked last.

@@ -18,17 +18,17 @@ use crate::engine::sim::{ActionClass, Machine, Partition, Step, World};
 #[derive(Clone)]
 pub(super) struct Templates {
     new_cluster: Cluster,
-    /// The possible templates of each added process, best first. The template in a given state is
-    /// the first of them that is up.
+    /// The possible templates of each added process, best first. In any given state, the template
+    /// is the first candidate that is up.
     candidates: BTreeMap<ProcessId, Vec<ProcessId>>,
 }
 
 impl Templates {
     /// Picks templates for the processes that `new` adds to `old`. `steps` is the original run.
     ///
-    /// Templates are assigned round-robin, so any two of three acceptors, together with their
-    /// imitators, are still a majority of five, seven or nine. The processes with the fewest faults
-    /// are assigned first, so that a fault spreads to few added processes.
+    /// Templates are assigned round-robin. Any two of three acceptors, together with their
+    /// imitators, are thus still a majority of five, seven or nine. The processes with the fewest
+    /// faults are used as templates first, so that few added processes inherit a fault.
     pub(super) fn new(old: Cluster, new: Cluster, steps: &[&Step]) -> Self {
         let crashed = crashed_or_restarted_processes(steps);
         let partitions =
@@ -71,7 +71,8 @@ impl Templates {
         candidates.find_or_first(|&candidate| world.is_up(candidate)).unwrap_or(process)
     }
 
-    /// Returns the machine whose cut links `machine` copies when `partition` happens in `world`.
+    /// Returns the machine that `machine` imitates when `partition` happens in `world`. Imitating a
+    /// machine means having the same links cut.
     ///
     /// That is normally the template of `machine`. If the template is a leader and the partition
     /// cuts only that leader's links, the result is `machine` itself. An added leader then stays

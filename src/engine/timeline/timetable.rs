@@ -19,7 +19,7 @@ pub const MAX_TIMETABLE_TIME: Duration = Duration::from_secs(3_600);
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum TimetableError {
     /// The line's time has passed, or is beyond [`MAX_TIMETABLE_TIME`]. The field is the current
-    /// time, which is the earliest that the line could have.
+    /// time, which is the earliest valid time for the line.
     #[error(
         "expected a time from {} to {} s; list the lines in order, as in \
          [\"at 5s: crash leader\", \"at 10s\"]",
@@ -43,8 +43,9 @@ pub enum TimetableError {
     },
 }
 
-/// A run that can play a timetable: a [`RunTree`], which keeps its steps, or a [`Simulation`] or an
-/// [`UnrecordedRun`], which don't. A timetable leads to the same steps in each.
+/// A run that can play a timetable. It is implemented by [`RunTree`], which keeps its steps, and by
+/// [`Simulation`] and [`UnrecordedRun`], which don't. A timetable leads to the same steps in all
+/// three.
 pub trait TimedRun {
     /// Returns the current world and its clock. The clock is `None` if timed mode is off.
     fn world_and_clock(&self) -> (&World, Option<&Clock>);
