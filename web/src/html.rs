@@ -85,8 +85,8 @@ fn span(chunk: &[Cell]) -> String {
         style += &format!(";--bg:{background}");
     }
     match (css_color(cell.fg), cell.fg, cell.bg) {
-        // For text on the default background, prefer the variant of this color that `page.css` may
-        // define, because it has more contrast.
+        // On the default background, use the higher-contrast variant of this color if `page.css`
+        // defines one.
         (Some(color), Color::Indexed(index), Color::Reset) => {
             style += &format!(";--fg:var(--color-{index},{color})");
         }
@@ -118,9 +118,8 @@ fn classes(cell: &Cell) -> Vec<&'static str> {
     classes
 }
 
-/// Converts `section`, a part of the text in the phone layout, to paragraphs, table rows and
-/// buttons. Adds what each button does to `targets`. In a paragraph, the addresses in `links` can
-/// be clicked.
+/// Converts one `section` of the phone layout's text to paragraphs, table rows and buttons. Adds
+/// each button's action to `targets`. In a paragraph, the addresses in `links` can be clicked.
 ///
 /// Blank rows are dropped at both ends, and collapsed into one elsewhere.
 pub(crate) fn section_to_blocks(

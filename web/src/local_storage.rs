@@ -2,7 +2,7 @@
 //! local storage. All tabs share that storage.
 //!
 //! Only `page.js` can change the storage, so the methods here return *writes*, which are entries
-//! for the script to store. A write whose text is empty removes the entry.
+//! for the script to store. Writing an empty string removes the entry.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,8 +13,8 @@ use paxoscope::tui::app::{ContentLibrary, SaveData, SaveFileKey};
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";
 const LESSON_PREFIX: &str = "lesson/";
-/// The key of the entry that records which lesson's progress was saved last. Its value is the key
-/// of that progress. It is needed because entries have no modification time.
+/// The key of a special entry, whose value is the key of the most recently saved lesson progress.
+/// This entry is needed because local storage has no modification times.
 const LATEST_PROGRESS_KEY: &str = "latest-progress";
 
 /// Entries of local storage, by key.
@@ -51,7 +51,7 @@ fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
     };
     match Scenario::parse_summary_fields(&name, text) {
         Ok(head) => Some(SaveData::Run(name, head)),
-        // An empty text means that the run was deleted.
+        // An empty string means that the run was deleted.
         Err(_) if text.is_empty() => None,
         Err(_) => Some(SaveData::unreadable_run(&name)),
     }

@@ -36,9 +36,9 @@ pub struct Screen {
     pub grid: Vec<String>,
     /// The clickable areas of the grid. Where areas overlap, the first one receives the click.
     pub areas: Vec<ClickArea>,
-    /// The paragraphs, table rows and buttons that the compact layout shows as ordinary HTML. In
-    /// the full layout, they are invisible. They are still needed there for a screen reader on a
-    /// tablet, whose user has no keyboard to pick a choice with.
+    /// The paragraphs, table rows and buttons that the compact layout shows as ordinary HTML. The
+    /// full layout includes them too, but invisibly. Someone who uses a screen reader on a tablet
+    /// needs them there, because they have no keyboard for picking a choice.
     pub text: Vec<String>,
     /// The index of the item of `text` to scroll to. If it is `None`, `page.js` chooses the scroll
     /// position.
@@ -88,8 +88,9 @@ pub(crate) fn render(
 ) -> (Screen, Vec<ClickTarget>) {
     let ((grid, areas), text_width) = match layout {
         Layout::Full { sandbox_size, slide_size } => {
-            // The first session is the lesson or run that the user opened, so an experiment on top
-            // of it doesn't change the size. Only a lesson has a guide.
+            // Look at the first session, which is the lesson or run that the user opened, so that
+            // opening an experiment on top of it doesn't change the size. A session without a guide
+            // is not a lesson.
             let is_sandbox =
                 app.workspace().sessions().first().is_some_and(|session| session.guide().is_none());
             let size = if is_sandbox { sandbox_size } else { slide_size };
@@ -150,7 +151,7 @@ pub(crate) fn render(
     (screen, targets)
 }
 
-/// Returns the web addresses that the lesson's text, hint or explanation on screen links to.
+/// Returns the web addresses of the links in the lesson's current text, hint or explanation.
 fn links_in_lesson_text(app: &App) -> Vec<String> {
     let text = app.text_panel().unwrap_or_default();
     [text.markdown, text.explanation].iter().flat_map(|text| web_link_addresses(text)).collect()

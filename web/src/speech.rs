@@ -1,7 +1,7 @@
 //! Decides when the web page makes an announcement to a screen reader.
 //!
 //! An input such as a key press or a click gets one announcement, which is called its *answer*.
-//! The steps of autoplay are not announced, but the screen on which autoplay stops is.
+//! Autoplay's individual steps are not announced, but the screen is announced when autoplay stops.
 
 use std::time::Duration;
 
@@ -30,10 +30,11 @@ pub(crate) struct Speaker {
     announcer: Announcer,
     /// The time since the user's latest input, or `None` if that input has been answered.
     unanswered_for: Option<Duration>,
-    /// Whether the screen may have changed since the last announcement for a reason that gets no
-    /// answer, such as autoplay, the mouse wheel or a write by another tab.
+    /// Whether the screen may have changed since the last announcement because of an event that
+    /// gets no answer. Examples are autoplay, the mouse wheel and a write by another tab.
     may_have_news: bool,
-    /// Whether the run was advancing without input, as in autoplay, after the previous event.
+    /// Whether the run was advancing on its own, as in autoplay, once the previous event was
+    /// handled.
     was_playing: bool,
 }
 

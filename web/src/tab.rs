@@ -39,7 +39,7 @@ pub struct Response {
     pub speech: Option<Speech>,
     /// The change to the browser's history, if there is one.
     pub history: Option<HistoryUpdate>,
-    /// The entries to write to local storage, by key. An empty text removes the entry.
+    /// The entries to write to local storage, by key. An empty string removes the entry.
     pub writes: BTreeMap<String, String>,
     /// A file to download.
     pub download: Option<Download>,
@@ -72,8 +72,8 @@ pub struct Tab {
     /// What each clickable part of the latest screen does. [`Event::Click`] carries an index into
     /// this list.
     click_targets: Vec<ClickTarget>,
-    /// Whether the latest key or click moved the run to another step, while staying on the same
-    /// [frame](paxoscope::lesson::LessonFrame) if a lesson is open.
+    /// Whether the latest key press or click moved the run to another step. It is `false` if that
+    /// input also moved a lesson to another [frame](paxoscope::lesson::LessonFrame).
     has_just_stepped: bool,
     speaker: Speaker,
     storage: LocalStorage,
@@ -192,9 +192,9 @@ impl Tab {
 
     /// Brings the current history entry up to date, and returns the change, if there is one.
     fn update_history_entry(&mut self, is_key_or_click: bool) -> Option<HistoryUpdate> {
-        // Keep the previous key if the open run is not stored yet. A run that has replaced another
-        // run, or that has been given a new name, is not stored until it changes. Until then, a
-        // reload opens the run that it came from.
+        // Keep the previous key if the open run is not stored yet. When a run replaces another run
+        // or gets a new name, it is not stored until it changes. Until then, a reload opens the
+        // earlier run.
         let earlier_work =
             self.history_entry.open_work.clone().filter(|_| self.app.session().is_some());
         let open_work = self.storage_key_for_reload().or(earlier_work);
