@@ -11,8 +11,8 @@ use super::lane::LaneMessage;
 use super::stack::LabelSpot;
 use crate::tui::scene::picture::{MessageView, Motion};
 
-/// The number of horizontal moves by one cell that take as long as a move by one row. Without this
-/// factor, a label would cross the lane too fast to be seen.
+/// A label moves this many cells sideways in the time it takes to move one row. If a row took no
+/// longer than a cell, the label would cross the lane too fast to be seen.
 const COLUMN_MOVES_PER_ROW_MOVE: usize = 4;
 
 /// A label at its current position in the animation.
@@ -23,8 +23,9 @@ pub(super) struct MovingLabel {
     pub(super) replaces_resting_label: bool,
 }
 
-/// Returns the label that is moving to or from the `resting` label in `spot`, if any. The moving
-/// label skips `delivered_y`, the row of the delivered label.
+/// Returns the animated label for `spot`, if a message is moving to or from that spot. `resting` is
+/// the label that normally sits there. The moving label skips `delivered_y`, the row of the
+/// delivered label.
 pub(super) fn moving_label(
     spot: &LabelSpot<'_>,
     resting: &PlacedLabel,
@@ -71,7 +72,7 @@ fn moving_message<'a>(motion: Motion<'_>, owner: &MessageView<'a>) -> Option<Mes
     }
 }
 
-/// Returns the route along which a label moves if it has no wire.
+/// Returns the route for the moving label of a message that has no wire.
 fn direct_route(message: &LaneMessage<'_>) -> Option<Route> {
     let (rows, foot_x) = (message.column.rows(), middle(message.column.area));
     let port = Position::new(message.hub.map_or(foot_x, middle), rows.last()?.y);

@@ -29,9 +29,8 @@ use super::lane::{Course, Lane, LaneMessage, TreeId};
 use super::stack::{DotSpot, LabelSpot, Obstacles, Stack, WantedLabel};
 use crate::tui::scene::picture::Stroke;
 
-/// The minimum lane height at which the buses leave a free row next to the hubs. The free row is
-/// useful because a bus there would run right along its hub's border, and would take room from the
-/// delivered label.
+/// The minimum lane height at which the buses leave a free row next to the hubs. A bus in that row
+/// would run right along its hub's border, and would take room from the delivered label.
 const MIN_ROWS_FOR_GAP_BEFORE_BUSES: u16 = 4;
 
 /// The labels and wires to draw in a lane. Any message in flight that has no label is a dot.
@@ -40,8 +39,8 @@ pub(super) struct Contents<'a> {
     labels: Vec<WantedLabel<'a>>,
     /// The width reserved for the delivered label, or `None` if that label isn't drawn.
     delivered_width: Option<u16>,
-    /// The trees to draw, each with a [`Stroke`] that limits its wires. A message of the tree gets
-    /// a wire only if it has that stroke or an earlier variant.
+    /// The trees to draw, each with the least important [`Stroke`] to include. For example, with
+    /// `Heavy`, the tree's dashed and heavy wires are drawn, but its thin wires are not.
     trees: IndexMap<TreeId, Stroke>,
 }
 

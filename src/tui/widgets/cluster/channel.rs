@@ -32,8 +32,8 @@
 use itertools::{Itertools, chain};
 use ratatui::layout::{Margin, Position, Rect};
 
-/// The maximum distance from the middle of a hub to its left or right port. At this distance, the
-/// label of a p1b with one pvalue fits between the two ports.
+/// The maximum distance from the middle of a hub to its left or right port. This puts the two ports
+/// far enough apart to fit the label of a one-pvalue p1b between them.
 const MAX_PORT_OFFSET: u16 = 13;
 /// The minimum distance from a hub's corner to its left or right port. A port at a corner would
 /// seem to belong to the next box.
@@ -62,17 +62,17 @@ pub(super) struct Tree {
 /// What the wires of a tree carry, which determines how they are grouped into fans.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum TreeKind {
-    /// Messages to the hub. Each wire has its own port and arrowhead, so that the user can count
-    /// the replies, unless the plan [merges fans](Plan::merges_fans).
+    /// Messages to the hub. Each wire normally has its own port and arrowhead, so that the user can
+    /// count the replies. A plan that [merges fans](Plan::merges_fans) lets the wires share them.
     Replies,
-    /// Messages from the hub. Their wires normally share a fan if their receivers' boxes are
-    /// neighbors, and no other tree of the same hub has a foot between them.
+    /// Messages from the hub. Wires to neighboring boxes normally share a fan, unless another tree
+    /// of the same hub has a foot between them.
     Requests,
     /// Requests that the hub has just sent. They always form one fan, even if it crosses another
     /// tree.
     NewBroadcast,
     /// One reply that has just been delivered. Its port is the first cell of its label. The label
-    /// needs `min_width` cells, and shifts left if that helps it to get `preferred_width` cells.
+    /// needs at least `min_width` cells, and may shift left to get `preferred_width` cells.
     Delivered { min_width: u16, preferred_width: u16, has_trail: bool },
 }
 
@@ -156,9 +156,9 @@ pub(super) fn route(lane: Rect, trees: &[Tree], plan: Plan) -> Option<Channel> {
             channel.label = Some(Rect { y: *rows.first()?, ..label });
         }
         for (fan, depth) in bus_depths(&fans, plan.bus_depth) {
-            // Reject this plan if a bus with several branches can't have its usual row, because the
-            // bus would push all its labels toward their boxes. The next plan puts the buses right
-            // next to the hubs, which does less harm.
+            // Reject this plan if a bus with several branches can't have its usual row. In a deeper
+            // row, the bus would push all its labels toward their boxes. It is better to try the
+            // next plan, which puts the buses right next to the hubs.
             if plan.bus_depth > 0 && depth > plan.bus_depth && fan.feet.len() > 1 {
                 return None;
             }
@@ -168,7 +168,8 @@ pub(super) fn route(lane: Rect, trees: &[Tree], plan: Plan) -> Option<Channel> {
     are_easy_to_follow(&channel.routes).then_some(channel)
 }
 
-/// Returns the fans of `trees`, each at its usual port, in the order that their ports must keep.
+/// Returns the fans of `trees`, each at its usual port. Later steps may move the ports, but must
+/// keep them in the order returned here.
 fn fans(trees: &[Tree], plan: Plan) -> Vec<Fan<'_>> {
     let mut parts = Vec::new();
     for (index, tree) in trees.iter().enumerate() {
@@ -178,8 +179,8 @@ fn fans(trees: &[Tree], plan: Plan) -> Vec<Fan<'_>> {
             tree.feet.chunks(feet_per_part).map(|feet| Fan::new(tree, index, feet.to_vec())),
         );
     }
-    // Set aside a delivered label without a trail while the fans are joined, so that it doesn't
-    // split a fan. That works only if the buses don't run in the label's row.
+    // If the delivered label has no trail, set it aside while the fans are joined, so that it
+    // doesn't split a fan. This is possible only if the buses don't run in the label's row.
     let (labels_above_buses, mut parts): (Vec<_>, Vec<_>) =
         parts.into_iter().partition(|part| !part.has_wires() && plan.bus_depth > 0);
     parts.sort_by_key(Fan::sort_key);
@@ -195,8 +196,9 @@ fn fans(trees: &[Tree], plan: Plan) -> Vec<Fan<'_>> {
 
 /// Moves the ports of `fans` apart where they collide, or where their buses would overlap.
 ///
-/// A straight wire keeps its port if possible. If two fans have the same usual port, the fan whose
-/// feet are nearer the hub moves its port toward the middle of the hub.
+/// A straight wire keeps its port if possible. If two fans have the same usual port, the inner fan
+/// moves its port toward the middle of the hub. The inner fan is the one whose feet are nearer the
+/// hub.
 fn place_ports(fans: &mut [Fan<'_>]) {
     for index in 1..fans.len() {
         let (left, right) = (&fans[index - 1], &fans[index]);
@@ -248,8 +250,8 @@ fn insert_label<'t>(
     let gap_start = fans[..index].last().map_or(0, |left| left.port_end() + 1);
     let left_end = |fan: &Fan<'_>| if plan.bus_depth == 0 { fan.span().x } else { fan.port_x };
     let gap_end = fans.get(index).map_or(right_limit, |right| right_limit.min(left_end(right) - 1));
-    // Don't shift the label past the leftmost `x` at which its trail can be straight, provided that
-    // the label gets its preferred width there.
+    // If the label can have both a straight trail and its preferred width, don't shift it so far
+    // left that the trail has to bend.
     let straight_x = if foot.may_slide { foot.column.x + 1 } else { foot.x };
     let is_room_at_straight_x = faces(hub, straight_x) && straight_x + preferred_width <= gap_end;
     let leftmost_x = if is_room_at_straight_x { straight_x } else { hub.x + 1 };
@@ -288,8 +290,9 @@ fn push_ports_right(fans: &mut [Fan<'_>]) {
 /// Returns each fan that has wires, with the *depth* of its bus: the number of rows between the bus
 /// and the hub.
 ///
-/// A bus normally gets the depth that [`Fan::preferred_depth`] returns. If it overlaps buses that
-/// have to be nearer the hubs, it goes at least one row beyond them.
+/// A bus normally gets the depth that [`Fan::preferred_depth`] returns. Buses are placed starting
+/// with the one nearest the hubs. If a bus overlaps one that is already placed, it goes at least
+/// one row deeper.
 fn bus_depths<'f, 't>(fans: &'f [Fan<'t>], usual_depth: u16) -> Vec<(&'f Fan<'t>, u16)> {
     let mut remaining = fans.iter().filter(|fan| fan.has_wires()).collect_vec();
     let mut depths: Vec<(&Fan<'_>, u16)> = Vec::new();
@@ -307,8 +310,8 @@ fn bus_depths<'f, 't>(fans: &'f [Fan<'t>], usual_depth: u16) -> Vec<(&'f Fan<'t>
 /// Returns the index of the fan whose bus has to be nearest the hubs. That is the bus that passes
 /// the fewest ports.
 ///
-/// The trail of a delivered reply is favored, because it saves a row if its bus is in the row of
-/// its label. The trail wins a tie, and the ports of other hubs don't count against it.
+/// The trail of a delivered reply is favored, because putting its bus in its label's row saves a
+/// row. The trail therefore wins a tie, and the ports of other hubs don't count against it.
 fn outermost(fans: &[&Fan<'_>]) -> Option<usize> {
     fans.iter().position_min_by_key(|fan| {
         let passed =
@@ -345,10 +348,11 @@ fn side_ports(hub: Rect) -> (u16, u16) {
 impl<'t> Fan<'t> {
     /// Returns a fan with these `feet`, at its usual port.
     ///
-    /// The usual port is that of the rightmost wire. Acceptors usually get their messages from left
-    /// to right, so that wire stays on screen the longest. If the hub is alone in its row and the
-    /// fan extends past both ends of the hub, the port is in the middle instead, which looks
-    /// balanced.
+    /// The usual port is that of the rightmost wire. That wire usually stays on screen the longest,
+    /// because acceptors tend to get their messages from left to right.
+    ///
+    /// There is one exception, which makes the picture look balanced. If the hub is alone in its
+    /// row and the fan extends past both ends of the hub, the port is in the middle.
     fn new(tree: &'t Tree, tree_index: usize, feet: Vec<Foot>) -> Self {
         let mut fan = Self { tree, tree_index, feet, port_x: 0 };
         let (hub, (first, last)) = (tree.hub, fan.outer_feet());
@@ -394,12 +398,13 @@ impl<'t> Fan<'t> {
     /// If this fan is the label's own trail, the foot moves in line with the port, which makes the
     /// trail straight.
     ///
-    /// Any other fan moves a foot only if the buses usually run in the label's row, and the label
-    /// is in the way of that foot. Moving the foot can let the bus stay in that row. The foot moves
-    /// in line with the fan's port if possible. If the label is to the left of the port, the second
-    /// choice is just past the label.
+    /// For any other fan, a foot moves only if the label blocks it and the plan puts the buses in
+    /// the label's row. Moving the foot can let the bus stay in that row. The first choice is to
+    /// line the foot up with the fan's port. If the label is left of the port, the second choice is
+    /// just past the label's right end.
     ///
-    /// In both cases, the foot goes to the middle of its column if no such place is in the column.
+    /// In both cases, if these positions are outside the foot's column, the foot goes to the middle
+    /// of the column.
     fn slide_foot_for_label(&mut self, label: Rect, usual_depth: u16) {
         let is_own_label = self.ends_in_label();
         let is_blocked =
@@ -416,7 +421,7 @@ impl<'t> Fan<'t> {
         }
     }
 
-    /// Returns the depth of this fan's bus if no other bus of `fans` is in its way. A bus that
+    /// Returns the depth for this fan's bus, assuming that no other bus is in the way. A bus that
     /// would run through the delivered label gets a depth of at least 1.
     fn preferred_depth(&self, fans: &[Self], usual_depth: u16) -> u16 {
         let Some(label) = fans.iter().find_map(Self::label) else {
@@ -470,7 +475,7 @@ impl<'t> Fan<'t> {
         area_between((first.min(self.port_x), 0).into(), (last.max(self.port_x), 0).into())
     }
 
-    /// Returns `true` if this fan would touch the bus of `other` if both buses were in one row.
+    /// Returns `true` if this fan and the bus of `other` are too close to share a row.
     fn overlaps_bus_of(&self, other: &Self) -> bool {
         !other.is_straight() && widen(self.span()).intersects(other.span())
     }

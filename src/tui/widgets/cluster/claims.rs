@@ -19,12 +19,12 @@ use crate::tui::scene::picture::{Prominence, Stroke};
 /// The minimum lane height at which a new broadcast gets its wires before other messages get their
 /// labels. With fewer rows, the broadcast's bus would take the only row left for a second label.
 const MIN_ROWS_FOR_BROADCAST_FIRST: u16 = 3;
-/// The cells of a hub that a label can't use if the hub also has a port: its two corners, the port,
-/// and the space between the label and the port.
+/// The width to keep free beside a label so that its hub still has room for a port. It covers the
+/// hub's two corners, the port, and the space between the label and the port.
 const WIDTH_FOR_A_PORT: u16 = 4;
-/// The number of labels above which a lane with several hubs shows fewer wires. Trees that rank as
-/// [`WireRank::WaitingRequest`] or [`WireRank::WaitingReply`] are then left out. The limit allows
-/// for two broadcasts to three acceptors.
+/// If a lane has several hubs and more than this many labels, it omits the trees that rank as
+/// [`WireRank::WaitingRequest`] or [`WireRank::WaitingReply`]. The limit allows for two broadcasts
+/// to three acceptors.
 const MAX_WIRES_OF_SEVERAL_HUBS: usize = 6;
 
 /// Grants as many claims as fit in `lane`. Returns `None` if the lane has no row even for dots.
@@ -77,9 +77,11 @@ fn complete_label(delivered: LaneMessage<'_>) -> Option<Claim<'_>> {
     (!(fills_hub && delivered.label.picture.folds_crowds)).then_some(Claim::DeliveredLabel(width))
 }
 
-/// Returns the claims for the label of the `delivered` message that come after the waiting labels
-/// and before the wires. If the message is neither prominent nor chosen by the user, it claims only
-/// enough for `▲A0 p1b`, so that its contents never displace a wire.
+/// Returns the delivered label's second round of claims, made after the waiting labels and before
+/// the wires.
+///
+/// A message that is neither prominent nor chosen by the user claims only enough for `▲A0 p1b`. Its
+/// contents therefore never displace a wire.
 fn label_before_wires(delivered: LaneMessage<'_>) -> Vec<Claim<'_>> {
     let mut claims = vec![Claim::DeliveredLabel(delivered.label.min_uncut_width())];
     if delivered.view().prominence <= Prominence::DeliveredByUser {
@@ -94,13 +96,14 @@ enum Claim<'a> {
     Label(WantedLabel<'a>),
     /// At least this many cells for the label of the delivered message.
     DeliveredLabel(u16),
-    /// A wire for each labeled message of the tree that has this [`Stroke`] or an earlier variant.
+    /// Wires for the tree's labeled messages. The [`Stroke`] is the least important one to include,
+    /// so `Heavy` covers the dashed and heavy wires, but not the thin ones.
     Wires(TreeId, Stroke),
     /// Some labels of a tree together with their wires.
     Broadcast(TreeId, Vec<WantedLabel<'a>>),
 }
 
-/// Which of the waiting labels and wires that are already granted a new claim may move.
+/// What a new claim may move, among the waiting labels and wires granted earlier.
 ///
 /// The limit applies only in free play, where labels and wires should stay in place from step to
 /// step. On a page or in a task, a claim may move anything.
@@ -213,8 +216,8 @@ fn wire_claims<'a>(arrangement: &Arrangement<'a>) -> Vec<(WireRank, Vec<Claim<'a
 enum WireRank {
     Selected,
     NewBroadcast,
-    /// A rejection that has just been sent. Its note, such as "rejects 0.0", can leave its label no
-    /// room to name the receiver, so it needs a wire to show that.
+    /// A rejection that has just been sent. Its note, such as "rejects 0.0", can leave no room in
+    /// the label for the receiver's name. Only a wire then shows where the rejection is going.
     NewRejection,
     /// A message that is highlighted, or is the next to be delivered.
     PointedOut,

@@ -21,12 +21,12 @@
 //! [`claims`](super::claims) reserves the width in up to three rounds. Each claim that is granted
 //! can only increase the width.
 //!
-//! 1. An [important](is_important) delivery claims room before the waiting labels, except for those
-//!    that are selected or highlighted. It claims the width of a short label, and then the width of
-//!    its complete contents. A new broadcast may come between those two claims.
+//! 1. An [important](is_important) delivery goes first, after only the selected and highlighted
+//!    labels. It claims the width of a short label, and then the width of its complete contents. A
+//!    new broadcast may come between those two claims.
 //! 2. After the waiting labels, every delivery claims enough for its shortest wording, such as
-//!    `▲A0 p1b`. If the user chose the message, or a lesson or a milestone is about it, it also
-//!    makes the claims of round 1.
+//!    `▲A0 p1b`. The delivery also makes the claims of round 1 if the user chose the message, or if
+//!    a lesson or a milestone is about that message.
 //! 3. After the wires, an important delivery claims the width of its whole compact notation.
 //!
 //! If none of these claims is granted, the message isn't drawn at all. The trail is claimed
@@ -81,13 +81,13 @@ use crate::tui::widgets::text::display_width;
 /// The number of empty cells that the label leaves before the next wire, if possible. With a
 /// smaller gap, the word "delivered" would seem to describe that wire's message.
 const GAP_BEFORE_WIRE: u16 = 4;
-/// The minimum distance from other labels when the tag "delivered" is drawn apart from its own
+/// The minimum distance between other labels and a "delivered" tag that is drawn outside its own
 /// label. If the tag were closer, it would look like the first word of another label.
 const MARGIN_AROUND_LOOSE_TAG: Margin = Margin::new(8, 0);
 
-/// Returns `true` if the label of the `delivered` message takes priority over ordinary waiting
-/// labels. That is always so if the message is highlighted. In a lane with several rows, it is also
-/// so if a lesson scripted the delivery, or the delivery is a milestone.
+/// Returns `true` if the delivered label takes priority over ordinary waiting labels. A highlighted
+/// message always has priority. A scripted delivery or a milestone has priority only in a lane with
+/// several rows.
 pub(super) fn is_important(delivered: &LaneMessage<'_>) -> bool {
     let prominence = delivered.view().prominence;
     prominence == Prominence::Highlighted
@@ -121,7 +121,7 @@ impl<'a> DeliveredLabel<'a> {
         (x >= message.column.area.x).then_some(Self { message, width, area_in_column: Some(area) })
     }
 
-    /// Returns the kind of tree that makes `channel` place this label at its hub.
+    /// Returns the [`TreeKind`] that tells `channel` to place this label at its hub.
     pub(super) fn tree_kind(self, has_trail: bool) -> TreeKind {
         let preferred_width = self.message.label.compact_width();
         TreeKind::Delivered { min_width: self.width, preferred_width, has_trail }
@@ -130,10 +130,10 @@ impl<'a> DeliveredLabel<'a> {
 
 /// Returns the `x` at which the label of `message` starts in its column.
 ///
-/// That is normally the left edge, where the trail can pass the waiting labels. If nothing waits in
-/// the column and the lane has more than two rows, a label with a hub starts in the middle, where
-/// the wire was before the delivery. It shifts left as far as needed to end before the next
-/// column's wire.
+/// That is normally the left edge, where the trail can pass the waiting labels. The label starts in
+/// the middle instead if the message has a hub, nothing waits in the column, and the lane has more
+/// than two rows. The middle is where the wire was before the delivery. From there, the label
+/// shifts left as far as needed to end before the next column's wire.
 fn x_in_column(lane: &Lane<'_>, message: &LaneMessage<'_>) -> u16 {
     let column = message.column.area;
     let [left_edge, _] = message.column.edges();
@@ -168,7 +168,7 @@ pub(super) fn place_label(spot: &LabelSpot<'_>, texts: &[Rect], wires: &[Rect]) 
 /// Returns the position and the text of the tag "delivered", if the tag didn't fit in `label`.
 ///
 /// The tag goes on or beside the trail, at most one row away from the label. Anywhere else, it
-/// would seem to describe another label. Returns `None` if there is no such place.
+/// would seem to describe another label. Returns `None` if the tag doesn't fit within that range.
 pub(super) fn place_loose_tag(
     spot: &LabelSpot<'_>,
     label: &PlacedLabel,

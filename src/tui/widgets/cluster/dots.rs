@@ -1,5 +1,5 @@
-//! Draws messages as [dots](crate::tui::scene::picture), which happens if they are folded or there
-//! is no room for their labels. Each dot has the color of its ballot:
+//! Draws messages as [dots](crate::tui::scene::picture). A message is a dot if it is folded, or if
+//! there is no room for its label. Each dot has the color of its ballot:
 //!
 //! ```text
 //! 2● 5●       waiting, each after the digit key that delivers it
@@ -37,7 +37,7 @@ pub(super) struct Dots<'a> {
 
 /// [`Dots`] that have been written in one of the formats.
 pub(super) struct DotRow<'a> {
-    /// Each span, with the message that a click on it picks.
+    /// The spans, each with the message to pick when the span is clicked.
     pieces: Vec<(Span<'static>, Option<&'a Envelope>)>,
 }
 
@@ -240,8 +240,8 @@ const fn shows_as_number(count: usize, format: DotFormat) -> bool {
     }
 }
 
-/// Returns `held`. If all `labels` go to one crashed process but are drawn at another process's
-/// box, names the crashed process: `held for L0`.
+/// Returns the note for held dots, which is normally `held`. If all `labels` go to the same crashed
+/// process but are drawn at another process's box, the note names the receiver: `held for L0`.
 fn held_note(labels: &[MessageLabel<'_>]) -> String {
     let crashed_receiver_elsewhere = |label: &MessageLabel<'_>| {
         let receiver = label.message.envelope.to;

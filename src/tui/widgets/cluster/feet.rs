@@ -58,11 +58,12 @@ impl<'a> Feet<'a> {
         Some(trees)
     }
 
-    /// Returns a tree without wires for a delivered label that is at its hub and has no trail.
+    /// If the delivered label is at its hub and has no trail, returns a tree for that label. The
+    /// tree has no wires.
     ///
-    /// The tree's foot is a placeholder that tells `channel` where the label should start. It is at
-    /// the left edge of the sender's column if that edge is across from the hub, and otherwise at
-    /// the left end of the hub.
+    /// The tree's foot is a placeholder that tells `channel` where the label should start. If the
+    /// left edge of the sender's column is across from the hub, the foot is at that edge. Otherwise
+    /// it is at the hub's left end.
     fn label_without_trail(&self) -> Option<Tree> {
         let label @ DeliveredLabel { message, area_in_column, .. } = self.delivered?;
         if area_in_column.is_some() || !self.messages.contains(&(message, None)) {
@@ -83,8 +84,8 @@ impl<'a> Feet<'a> {
         let (column, edges @ [left_edge, right_edge]) =
             (message.column.area, message.column.edges());
         let fixed = |x| Foot { x, column, may_slide: false };
-        // The label of a delivered request starts with the arrowhead of its trail, so the trail's
-        // tree has its foot there. Any other tree uses the right edge.
+        // A delivered request's label starts with the arrowhead of its trail, so the trail's foot
+        // must be on the label's first cell. Any other tree uses the right edge.
         if let Some(DeliveredLabel { message: request, area_in_column: Some(label), .. }) =
             self.delivered
             && request.column.area == column
@@ -98,8 +99,8 @@ impl<'a> Feet<'a> {
         let mut labels = in_column.clone().filter(|(other, _)| other.course() != Course::AtHub);
         let is_trail = message.course() == Course::AtHub;
         if labels.all(|(_, other_tree)| *other_tree == Some(tree)) {
-            // If the lane has other labels, put the trail at the left edge, provided that it can be
-            // straight there. That leaves the most room at the hub for other ports.
+            // Put the trail at the left edge if it can be straight there and the lane has other
+            // labels. That leaves the most room at the hub for other ports.
             let makes_room = is_trail && self.messages.len() > 1 && faces(message.hub?, left_edge);
             return Some(Foot {
                 x: if makes_room { left_edge } else { middle(column) },

@@ -102,7 +102,7 @@ impl<'a> StyledField<'a> {
         self.field.values.first().map_or("", |(value, _)| value)
     }
 
-    /// Returns a text such as `0.0 → 0.1` if the last step replaced the value.
+    /// Returns a string such as `0.0 → 0.1` if the last step replaced the value.
     fn change_text(self) -> Option<String> {
         Some(format!("{} → {}", self.field.previous_value.as_ref()?, self.single_value()))
     }
@@ -128,8 +128,8 @@ impl<'a> StyledField<'a> {
                 highlight_notation_as_chosen(text, style)
             }
             // Give a replaced proposal, such as `⟨1, B → A⟩`, a colored background, because it is
-            // the key result of phase 1. In reverse video, it would stand out less than the p2a
-            // messages below it.
+            // the key result of phase 1. Reverse video would not be enough, because the p2a
+            // messages below the box would stand out more.
             ProcessField::Proposals if text.contains('→') => {
                 highlight_notation(text, WARNING_FILL)
             }
@@ -138,7 +138,8 @@ impl<'a> StyledField<'a> {
     }
 }
 
-/// Returns the field whose change is shown in reverse video, among the `drawn_fields` of `node`.
+/// Returns which of the `drawn_fields` to show in reverse video: the most important one that
+/// changed.
 pub(super) fn field_in_reverse_video(
     node: &ProcessBox,
     drawn_fields: &[&VisibleField],
@@ -199,8 +200,8 @@ struct ListLayout {
 impl ListFormatter<'_> {
     /// Returns `None` if the list is empty or not even one entry fits.
     fn format(self) -> Option<Vec<Line<'static>>> {
-        // Omit the word "more" only if no entry would fit otherwise, because the count in `+1⟨2,A⟩`
-        // looks like a multiplier.
+        // Keep the word "more" if possible, because without it the count in `+1⟨2,A⟩` looks like a
+        // multiplier. Drop the word only when no entry fits with it.
         self.lines().or_else(|| Self { says_more: false, ..self }.lines())
     }
 

@@ -35,7 +35,7 @@ use crate::tui::widgets::text::display_width;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN, REJECTION_FILL, SELECTED};
 use crate::tui::widgets::{ClickAreas, theme};
 
-/// The most pvalues that the label of a p1b lists. More would never fit.
+/// The maximum number of pvalues to list in a p1b's label. More would never fit.
 const MAX_LISTED_PVALUES: usize = 4;
 
 /// The direction in which a message travels on screen.
@@ -97,7 +97,7 @@ pub(super) struct MessageLabel<'a> {
     pub(super) wire: WireState,
 }
 
-/// Whether a wire shows where a message is going, which affects the ends that its label names.
+/// Whether a wire shows where a message is going. This determines which ends the label has to name.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum WireState {
     /// The wire is ignored. The label names as many ends as it has room for.
@@ -148,8 +148,8 @@ enum NamedEnds {
 enum Contents {
     /// The message, with the pvalues of a p1b.
     WithPvalues(Detail),
-    /// The message without spaces, and with no brackets around a single pvalue. On an 80-column
-    /// screen, this form leaves room for a wire beside the p1b that wins an election.
+    /// The message without spaces, and with no brackets around a single pvalue. This is short
+    /// enough that an election's winning p1b leaves room for a wire on an 80-column screen.
     WithBarePvalue,
     /// The message, with only the commands of the pvalues.
     WithShortPvalues(Detail),
@@ -174,8 +174,8 @@ impl MessageLabel<'_> {
         self.message.digit.filter(|_| self.picture.shows_digits)
     }
 
-    /// Returns the width that fits the ballot, slot and command, with as few ends named as
-    /// possible.
+    /// Returns the width needed for the ballot, slot and command, when the label names as few ends
+    /// as possible.
     pub(super) fn essential_width(self) -> u16 {
         let contents = Contents::WithPvalueCount(Detail::Minimal);
         self.width_of(self.shortest_ends(), contents) + display_width(&self.required_tag())
@@ -267,8 +267,8 @@ impl MessageLabel<'_> {
         let has_room_for_tag = self.compact_width_with_tag() <= room.width;
         let tag = if has_room_for_tag { self.tag() } else { self.required_tag() };
         let lacks_tag = tag != self.tag();
-        // Leave an extra cell after "next" if the label has no colored background. Only that gap
-        // then shows which label the word belongs to.
+        // Leave an extra cell after "next" if the label has no colored background. Without a
+        // background or a gap, the word could be read as part of the label to its right.
         let has_gap = self.message.prominence == Prominence::Next
             && !tag.is_empty()
             && self.compact_width_with_tag() < room.width;
@@ -292,9 +292,9 @@ impl MessageLabel<'_> {
         }
     }
 
-    /// Returns the descriptions that may follow the message's dot, the longest first. They omit the
-    /// contents, which would appear and disappear depending on whether a wire runs through the
-    /// middle of the column.
+    /// Returns the descriptions that may follow the message's dot, the longest first. They never
+    /// include the message's contents. The room for contents depends on whether a wire runs through
+    /// the middle of the column, so the contents would keep appearing and disappearing.
     pub(super) fn words_for_dot(self) -> [String; 2] {
         let Envelope { from, to, message } = self.message.envelope;
         let kind = message.kind();
@@ -327,8 +327,8 @@ impl MessageLabel<'_> {
     /// Returns the number of cells that must stay empty after a label with this `wording`.
     ///
     /// Without a gap, the label runs into its neighbor, as in "next 7". The gap is required only if
-    /// the label can be shortened without losing information, by dropping spaces or a receiver that
-    /// its position already shows.
+    /// the label can be shortened without losing information. That means dropping spaces, or
+    /// dropping a receiver that is clear from the label's position.
     fn gap_after(self, wording: Wording) -> u16 {
         let has_spaces = matches!(wording.contents, Contents::WithPvalues(Detail::Full));
         let is_at_receiver = self.anchor == self.message.envelope.to;
@@ -532,8 +532,8 @@ impl MessageLabel<'_> {
         }
     }
 
-    /// Returns the digit. A label without a digit may get a space instead, so that it doesn't shift
-    /// when it gets a digit.
+    /// Returns the digit as a string. If the label has no digit, this may be a space, so that the
+    /// label doesn't shift when it later gets one.
     fn digit_text(self) -> String {
         let reserves_digit_column = self.picture.shows_digits || self.message.digit.is_some();
         match self.digit() {
@@ -588,8 +588,8 @@ impl MessageLabel<'_> {
                 None => NEUTRAL_FILL,
             },
             (_, MessageState::JustLost) => FAULT,
-            // In free play, don't make a rejection bold unless it is next, because bold text
-            // without a colored background marks the next message there.
+            // In free play, bold text without a colored background marks the next message. So don't
+            // make any other rejection bold.
             _ if is_rejection && self.picture.mode.is_free_play() && !self.message.is_next => color,
             _ if is_rejection => color.patch(BOLD),
             (_, MessageState::JustDelivered) => color,

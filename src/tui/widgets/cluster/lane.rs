@@ -11,8 +11,9 @@ use super::layout::ClusterLayout;
 use crate::engine::protocol::ProcessId;
 use crate::tui::scene::picture::{ClusterPicture, MessageView, Prominence, Rejection, Stroke};
 
-/// The maximum number of folded messages in a [quiet](Lane::is_quiet) lane. With three acceptors,
-/// this covers a takeover, which leaves up to four messages, but not a duel, which has up to six.
+/// The maximum number of folded messages in a [quiet](Lane::is_quiet) lane. With three acceptors, a
+/// takeover leaves up to four messages and counts as quiet. A duel has up to six, which is over the
+/// limit.
 const MAX_FOLDED_IN_QUIET_LANE: usize = 4;
 
 /// The messages of one lane, on one side of a partition.
@@ -36,8 +37,8 @@ pub(super) struct LaneMessage<'a> {
     pub(super) hub: Option<Rect>,
     /// Whether the hub is the only box in its row.
     is_hub_alone: bool,
-    /// The message's rank in [`ClusterPicture::messages`], where the oldest message in flight comes
-    /// first. The rank is unique, so it also identifies the message.
+    /// The message's position in the order of [`ClusterPicture::messages`], which starts with the
+    /// oldest message in flight. The rank is unique, so it also identifies the message.
     pub(super) age_rank: usize,
 }
 

@@ -110,7 +110,7 @@ impl LaneColumn {
         })
     }
 
-    /// Returns the direction in which `envelope` moves on from here.
+    /// Returns the direction in which `envelope` will leave this column.
     pub(super) fn direction_of(self, envelope: &Envelope) -> Direction {
         let toward_box = match self.placement {
             Placement::AtWall(direction) => return direction,
@@ -134,8 +134,8 @@ impl LaneColumn {
         [self.area.x + 1, self.area.right() - 2]
     }
 
-    /// Returns the `x` of the cell that stays empty before each label, so that the labels of
-    /// neighboring columns don't run together.
+    /// Returns the `x` of the empty cell before each label. This cell keeps the labels of
+    /// neighboring columns from running together.
     fn gutter_x(self) -> u16 {
         let padding = u16::from(self.area.width >= MIN_PADDED_BOX_WIDTH);
         self.area.x + padding

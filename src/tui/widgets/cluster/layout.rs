@@ -11,8 +11,8 @@
 //! ```
 //!
 //! **No message moves a box.** The layout depends on the area, on which processes and fields are
-//! shown, and on the partition. The one exception is a lane of height zero, which gets a row if a
-//! student's message enters it during a task.
+//! shown, and on the partition. The one exception is in a task: a lane of height zero gets a row if
+//! the student sends a message through it.
 //!
 //! Every box and lane starts at its minimum height, and grows toward a *comfortable* height that
 //! suits a typical run. Spare rows are handed out from the acceptors upward, in two rounds. In the
@@ -23,7 +23,7 @@
 //! every step of the page. If the rule above leaves any of them too short, the rows are handed out
 //! again, in this order:
 //!
-//! 1. Rows for the labels that the user chooses from at the start of a question or a task.
+//! 1. Rows for the labels of the user's initial choices in a question or a task.
 //! 2. The needed heights.
 //! 3. Rows for the clients, if the picture shows them and [doesn't show
 //!    details](ClusterPicture::shows_details).
@@ -53,12 +53,13 @@ pub(in crate::tui::widgets) const COMFORTABLE_BOX_WIDTH: u16 = 26;
 /// The sides of a partition make room for the grids only if their boxes stay this wide.
 const MIN_PARTITIONED_BOX_WIDTH: u16 = 22;
 pub(in crate::tui::widgets) const MAX_BOX_WIDTH: u16 = 44;
-/// Once all heights are comfortable, a box with a list gets one more row per this many spare rows.
+/// How fast a box with a list keeps growing once all heights are comfortable. It gets one extra row
+/// for each full group of this many spare rows.
 const SPARE_ROWS_PER_EXTRA_LIST_ROW: u16 = 8;
 /// A lane grows to at most this multiple of its comfortable height.
 const MAX_LANE_GROWTH_FACTOR: u16 = 3;
-/// The height up to which the top lane grows if no clients are drawn. No wire crosses that lane
-/// then, so it needs few rows.
+/// The maximum height of the top lane when no clients are drawn. Without clients, no wire crosses
+/// that lane, so it needs few rows.
 const MAX_TOP_LANE_ROWS: u16 = 3;
 const WALL_WIDTH: u16 = 3;
 const GRID_MARGIN: Margin = Margin::new(1, 0);
@@ -107,8 +108,8 @@ pub(in crate::tui::widgets) struct GridAreas {
 pub(super) struct LaneAndTextRows {
     pub(super) lane: u16,
     pub(super) text: u16,
-    /// The rows of `lane` for the messages that the user has to choose from. These rows are handed
-    /// out first.
+    /// How many of the `lane` rows hold messages that the user has to choose from. These rows are
+    /// handed out first.
     pub(super) choices: u16,
     /// The height of the lane including rows for buses. Those extra rows are handed out after the
     /// boxes have their text rows.
@@ -268,8 +269,8 @@ impl<'a> ClusterLayout<'a> {
             let clients = SpareRows(spare_rows).distribute(role_bands, picture);
             Self::place(picture, role_bands, clients, sides.clone(), area, grid_width)
         };
-        // Try without the needed heights first. Most pages fit anyway, and so have their boxes in
-        // the same places as the page before.
+        // Try without the needed heights first. Most pages fit anyway, and their boxes then stay in
+        // the same places from page to page.
         let mut default_bands = role_bands.clone();
         let default_layout = lay_out(&mut default_bands, spare_rows);
         let needs = measure(&default_layout);
@@ -410,7 +411,8 @@ fn visible_role_bands(picture: &ClusterPicture<'_>) -> Vec<RoleBand> {
     ProcessGroup::ALL.into_iter().filter_map(|role| RoleBand::new(picture, role)).collect()
 }
 
-/// Returns bands in which the replicas are beside the leaders, for an area that has too few rows.
+/// Returns bands that put the replicas beside the leaders. This is the fallback when the area is
+/// too short for one band per role.
 fn bands_with_replicas_beside_leaders(picture: &ClusterPicture<'_>) -> Option<Vec<RoleBand>> {
     if picture.cluster.is_colocated {
         return None;
@@ -536,9 +538,9 @@ fn place_partition_sides<'a>(
     Some(sides.map(|(view, area)| PartitionSide { view, area }).collect())
 }
 
-/// Returns an area of `width` cells for a grid at one end of `band_area`, if the boxes of
-/// `processes` leave enough room. The largest side of a partition is preferred. A smaller side is
-/// used only if it has no client.
+/// Returns an area for a grid, `width` cells wide, at one end of `band_area`. Returns `None` if the
+/// boxes of `processes` don't leave enough room. The largest side of a partition is preferred. A
+/// smaller side is used only if it has no client.
 fn place_grid(
     processes: &[ProcessId],
     sides: &[PartitionSide<'_>],

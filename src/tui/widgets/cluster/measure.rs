@@ -14,11 +14,11 @@ use crate::tui::scene::picture::ClusterPicture;
 /// The extra rows that a lane of an exported figure gets for wires: two for buses, and one for
 /// arrowheads.
 const WIRE_ROWS: u16 = 3;
-/// The most rows that a lane needs for its labels on screen. Messages without a row are drawn as
-/// dots. Only the choices of a question or a task can exceed this limit.
+/// The maximum number of label rows that a lane asks for on screen. Messages without a row are
+/// drawn as dots. Only the choices of a question or a task can exceed this limit.
 const MAX_NEEDED_LANE_ROWS: u16 = 3;
-/// The most rows that a lane needs for its buses on screen. Up to this limit, it needs one row for
-/// each tree.
+/// The maximum number of bus rows that a lane asks for on screen. Up to this limit, it asks for one
+/// row per tree.
 const MAX_BUS_ROWS: usize = 2;
 
 type NeededRowsByRole = BTreeMap<ProcessGroup, LaneAndTextRows>;

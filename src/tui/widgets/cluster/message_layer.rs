@@ -91,8 +91,8 @@ fn place_dots<'a>(spot: &DotSpot<'a>, labels: &[LabelSpot<'_>]) -> (DotRow<'a>, 
     (row, Rect { x, width, ..*area })
 }
 
-/// Indents `spot` so that the `labels` of its column are centered as a block, with their digits
-/// lined up. Tags are ignored, because a label would otherwise shift when it gets the tag "next".
+/// Indents `spot` to center the `labels` in its column as one block, with their digits lined up.
+/// Tags are ignored, because a label would otherwise shift when it gets the tag "next".
 fn centered<'a>(spot: &LabelSpot<'a>, labels: &[LabelSpot<'a>]) -> LabelSpot<'a> {
     let column = spot.message.column.area;
     let centered_x = |spot: &LabelSpot<'_>| {
@@ -119,8 +119,8 @@ fn place_label(spot: &LabelSpot<'_>, spots: &[&LabelSpot<'_>], dots: &[Rect]) ->
     };
 
     // In a task, name the receiver if this label has no wire but other waiting labels do. The
-    // label's position then doesn't show where the message is going, which the student needs to
-    // know. The label may extend into the next column to fit the name.
+    // student needs to know where the message is going, and the label's position alone doesn't show
+    // that. The label may extend into the next column to fit the name.
     let lacks_wire = spot.route.is_none()
         && others.clone().any(|other| other.route.is_some() && other.message.view().is_in_flight());
     if lacks_wire && label.picture.mode.is_task() && label.digit().is_some() {
@@ -135,9 +135,9 @@ fn place_label(spot: &LabelSpot<'_>, spots: &[&LabelSpot<'_>], dots: &[Rect]) ->
     // A tag such as "next" may extend into the next column too.
     let placed = label.place(if label.tag().is_empty() { spot.area } else { room_beyond_column() });
 
-    // On a page, omit the sender, the receiver and the arrowhead if the label is alone in its
-    // column and its wire already shows them. Don't do that in a task or in free play, where the
-    // user looks for messages by their text.
+    // On a page, if the label is alone in its column and has a wire, omit the sender, the receiver
+    // and the arrowhead. The wire already shows all three. Keep them in a task or in free play,
+    // where the user looks for messages by their text.
     let is_alone = !others.into_iter().any(|other| {
         other.message.column.area == column.area && !other.message.view().is_just_delivered()
     });

@@ -152,7 +152,7 @@ fn draw_boxes(layout: &ClusterLayout<'_>, buf: &mut Buffer, clicks: &mut ClickAr
     message_layer::draw_messages(layout, buf, clicks);
 }
 
-/// Writes a sentence that explains each role in the empty lane above the role's boxes.
+/// Explains each role with one sentence, drawn in the empty lane above that role's boxes.
 fn draw_role_captions(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
     for role in ProcessGroup::ALL {
         let caption = match role {
@@ -218,8 +218,8 @@ fn draw_client(
     }
 }
 
-/// Returns the text that follows a client's command. The result of buying a ticket gets a colored
-/// background, because a lesson is about which client gets the ticket.
+/// Returns the text that follows a client's command. The result of a ticket purchase gets a colored
+/// background, because one lesson is about which client gets the ticket.
 fn client_status(notation: Notation, client: &ClientView<'_>) -> Span<'static> {
     if !client.is_up {
         return Span::styled("crashed", BOLD);
@@ -248,8 +248,8 @@ fn draw_partition_walls(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
 }
 
 /// Draws the row above the cluster. If the cluster is split into sides, the row says whether each
-/// side has a quorum. If links are cut in some other way, it lists them. Otherwise it names the
-/// servers, if there are any.
+/// side has a quorum. If links are cut without splitting the cluster, the row lists those links.
+/// Otherwise it names the servers, if there are any.
 fn draw_caption_row(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
     let row = layout.caption;
     let above = |Rect { x, width, .. }| Rect { x, width, ..row };

@@ -80,8 +80,9 @@ impl Widget for &ProcessBox {
     }
 }
 
-/// Gives the title `row` the background of `fill`. The border line is hidden by drawing it in that
-/// same color. It is not erased, so a monochrome screen still shows it.
+/// Gives the title `row` the background color of `fill`. The border line is drawn in that same
+/// color instead of being erased. This hides the line on a color screen, but keeps it on a
+/// monochrome one.
 fn fill_title(fill: Style, row: Rect, buf: &mut Buffer) {
     let background = fill.bg.unwrap_or_default();
     let borders = [border::ROUNDED, border::THICK].map(|set| set.horizontal_top);
@@ -377,8 +378,8 @@ pub(super) const fn optional_fields(process: ProcessId) -> &'static [ProcessFiel
     }
 }
 
-/// Returns `name`: in brackets if a prompt (such as which node to crash) offers it, and highlighted
-/// if it is selected.
+/// Returns the span for a process's `name`. The name is in brackets if a prompt offers it as a
+/// choice, such as a node to crash. It is highlighted if it is selected.
 pub(super) fn process_name_span(name: NameView) -> Span<'static> {
     let process = name.process;
     let style = if name.is_selected {

@@ -113,8 +113,8 @@ impl<'a> Stack<'a> {
         Some(Self { labels: spots, dots: vec![DotSpot { dots, area }] })
     }
 
-    /// Puts `dots` at the end of a label's row. The shortest label is chosen, but a label that is
-    /// highlighted or next is avoided.
+    /// Puts `dots` at the end of a label's row. Picks the row with the shortest label, and avoids
+    /// the highlighted or next label if possible.
     ///
     /// Returns `None` if there isn't room for both. However, a column's only label may be cut off
     /// if the lane has no wires.
@@ -160,8 +160,8 @@ fn one_per_row<'a>(
 ) -> Option<Vec<LabelSpot<'a>>> {
     let choices = labels.iter().map(|&(label, route)| {
         let rows = label.message.column.rows_in_filling_order();
-        // Keep the label out of the row of its bus if other messages share that bus. There, the
-        // label would look like the source of those messages.
+        // If other messages share the label's bus, keep the label out of the bus's row. A label in
+        // that row would look like the source of those messages.
         let shared_bus = route.filter(|route| {
             let branches = obstacles.routes.iter().filter(|other| other.port == route.port);
             let labels_on_branch = labels.iter().filter(|(_, other)| *other == Some(*route));
@@ -236,8 +236,9 @@ fn room_in_own_row(
     Some(first_with(dots.width_without_words()).unwrap_or(room_for_count))
 }
 
-/// If `dots` stands for exactly two labels, gives each one half of the `column`, in the row of
-/// `room`. Returns `None` unless both then have room for a description, such as `L0 p1a`.
+/// If `dots` stands for exactly two labels, splits the row of `room` at the middle of `column`, and
+/// gives each label's dots one half. Returns `None` unless both halves have room for a description,
+/// such as `L0 p1a`.
 fn one_dot_per_half<'a>(
     dots: &Dots<'a>,
     room: Rect,
@@ -257,9 +258,9 @@ impl Obstacles<'_> {
     /// touches the label's own `route` if it has one.
     fn room_for(&self, label: WantedLabel<'_>, route: Option<Route>, row: Rect) -> Option<Rect> {
         // Keep one cell between the label and other wires, because an adjacent wire would seem to
-        // belong to the label. The branch of a delivered reply may be adjacent, since it is dashed.
-        // That exception doesn't apply in the row of the label's own bus, which may cross the
-        // branch.
+        // belong to the label. The branch of a delivered reply is an exception, because it is
+        // dashed. But keep the gap even from that branch if this row has the label's own bus, since
+        // the bus may cross the branch.
         let is_on_own_bus = route.is_some_and(|route| route.bus_y == row.y);
         let mut obstacles = Vec::from_iter(self.delivered.map(widen));
         for other in self.routes.iter().filter(|other| Some(**other) != route) {

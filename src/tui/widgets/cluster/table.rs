@@ -1,4 +1,4 @@
-//! Draws the cluster as one table per role, which is the fallback if its boxes don't fit.
+//! Draws the cluster as one table per role. This is the fallback when the boxes don't fit.
 //!
 //! ```text
 //! ╭ Acceptors ─── ballot_num  accepted ───────── in flight ────────────╮
@@ -359,7 +359,7 @@ impl RoleTable<'_> {
     }
 }
 
-/// Returns the name of `node` with its badge, in the colors that the title of its box would have.
+/// Returns the name and the badge of `node`, colored like the title of its box.
 fn name_line(picture: &ClusterPicture<'_>, node: &ProcessBox, format: CellFormat) -> Line<'static> {
     let mut name = process_name_span(node.name);
     if let Some(ballot) = node.ballot_that_colors_title.filter(|_| !picture.has_selection) {
@@ -451,16 +451,16 @@ impl<'a> CellMessages<'a> {
     }
 }
 
-/// Returns the process in whose cell `message` is listed. That is the message's
-/// [anchor](crate::engine::timeline::anchor_in_flight) in most cases, but its sender if its link is
-/// cut, and its receiver once it is delivered. If that process is hidden, returns the process at
-/// the other end.
+/// Returns the process whose cell lists `message`. That is usually the message's
+/// [anchor](crate::engine::timeline::anchor_in_flight). A message on a cut link is listed at its
+/// sender, and a delivered message at its receiver. If the chosen process is hidden, returns the
+/// process at the other end.
 fn process_listing_message(picture: &ClusterPicture<'_>, message: &MessageView<'_>) -> ProcessId {
     let [anchor, other_end] = message.state.anchor_and_other_end(message.envelope);
     if picture.node(anchor).is_some() { anchor } else { other_end }
 }
 
-/// Splits `area` into two parts, of which the right one has this `width`. If `width > 0`, a space
+/// Splits `area` in two, making the right part `width` cells wide. If `width > 0`, a space
 /// separates the parts.
 fn split_off_right(area: Rect, width: u16) -> [Rect; 2] {
     Layout::horizontal([Constraint::Fill(1), Constraint::Length(width)])

@@ -112,8 +112,8 @@ pub(super) fn draw_wires(mut wires: Vec<Wire<'_>>, buf: &mut Buffer) {
         }
         cells.extend(joined);
     }
-    // Where two fans cross, draw the vertical line on top. A cell is taller than it is wide, so a
-    // gap in the horizontal line is smaller.
+    // Where two fans cross, draw the vertical line on top. A cell is taller than it is wide, so
+    // interrupting the horizontal line leaves the smaller gap.
     cells.sort_by_key(|(_, (sides, _))| sides.contains(Borders::TOP));
     for (cell, (sides, wire)) in cells {
         buf[cell].reset();
