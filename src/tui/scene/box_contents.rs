@@ -8,8 +8,8 @@
 //! ┗━━━ slot 2 ○ ○ ○ 2 to go ┛  <- the Tally: heading, replies, remaining count
 //! ```
 //!
-//! *Wordings* are alternative versions of the same text, longest first. The screen uses the first
-//! version that fits.
+//! A status or a heading often comes in several versions, called its *wordings*. They are listed
+//! longest first, and the screen uses the first one that fits.
 
 use std::fmt;
 
@@ -32,11 +32,13 @@ use crate::engine::wording::{comma_separated, format_count, join_with_and};
 /// The replies that a leader has received to one p1a or p2a.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Tally {
-    /// Wordings of what is being counted, such as `slot 2: L0 heard` and `slot 2`.
+    /// The heading, which says what is being counted. It may have a long and a short version, such
+    /// as `slot 2: L0 heard` and `slot 2`.
     pub headings: Vec<String>,
     /// The reply of each acceptor that was asked.
     pub replies: Vec<(AcceptorId, ReplyStatus)>,
-    /// The quorum size, or `None` if it could give away a bug that the student is meant to find.
+    /// The quorum size. This is `None` if showing the size could give away a bug that the student
+    /// is meant to find.
     pub quorum_size: Option<usize>,
     /// Whether the last step changed one of the replies.
     pub has_changed: bool,
@@ -197,7 +199,8 @@ fn vote_tally_headings(state: &State, leader: &Leader, pvalue: PValue) -> Vec<St
     } else if is_repeated {
         [format!("slot {slot} again, votes"), format!("slot {slot} again")]
     } else {
-        // It says "heard" because the slot may be chosen before the votes reach the leader.
+        // Say "heard", because the tally counts only the votes that have reached the leader. The
+        // slot may already be chosen.
         [format!("slot {slot}: {} heard", leader.id), format!("slot {slot}")]
     };
     wordings.into()
@@ -238,8 +241,8 @@ impl fmt::Display for Tally {
     }
 }
 
-/// Returns wordings of the status of `process`, such as `preempted by 0.1`. There are none if the
-/// process is down or has no status.
+/// Describes the status of `process`, as in `preempted by 0.1`. The result is empty if the process
+/// is down or has no status.
 ///
 /// `last_step` is the step that led to `world`, if it is on screen.
 pub fn process_status_wordings(
@@ -282,7 +285,7 @@ pub fn process_status_wordings(
     wordings.unwrap_or_default()
 }
 
-/// Returns wordings such as `✗ lost 2 votes` if a restart in `step` erased an acceptor's votes.
+/// If a restart in `step` erased an acceptor's votes, describes the loss, as in `✗ lost 2 votes`.
 fn forgotten_vote_wordings(
     view: &ViewOptions,
     step: &Step,
@@ -302,8 +305,8 @@ fn forgotten_vote_wordings(
         .then(|| wordings.map(|votes| format!("✗ lost {votes}")).into())
 }
 
-/// Returns wordings of the first vote that acceptor `id` has lost, in violation of invariant A3.
-/// The result is empty if the acceptor has kept its votes, or if `view` hides the votes or the bug.
+/// Describes the first vote that acceptor `id` has lost. Losing a vote violates invariant A3. The
+/// result is empty if the acceptor has kept its votes, or if `view` hides the votes or the bug.
 pub fn lost_vote_wordings(view: &ViewOptions, state: &State, id: AcceptorId) -> Vec<String> {
     if !view.shows_field(id.into(), ProcessField::Accepted)
         || view.hides_enabled_bug(state.world.context())
@@ -319,7 +322,8 @@ pub fn lost_vote_wordings(view: &ViewOptions, state: &State, id: AcceptorId) -> 
     wordings.unwrap_or_default()
 }
 
-/// Returns wordings of the `pvalues` that phase 1 reported, provided that they are all in one slot.
+/// Describes the `pvalues` that phase 1 reported. Returns `None` unless they are all for the same
+/// slot.
 fn reported_vote_wordings(view: &ViewOptions, pvalues: &[PValue]) -> Option<Vec<String>> {
     let (lowest, highest) = (pvalues.first()?, pvalues.last()?);
     if lowest.slot != highest.slot {
@@ -334,7 +338,7 @@ fn reported_vote_wordings(view: &ViewOptions, pvalues: &[PValue]) -> Option<Vec<
     ])
 }
 
-/// If the leader applies pmax in `step`, returns wordings of the vote that pmax picked, such as
+/// If the leader applies pmax in `step`, describes the vote that pmax picked, as in
 /// `reported: ⟨0.1, 0, A⟩`. Returns `None` unless exactly one slot had votes.
 fn pmax_wordings(view: &ViewOptions, step: &Step) -> Option<Vec<String>> {
     let pmax_winners: Vec<_> = step
@@ -348,8 +352,11 @@ fn pmax_wordings(view: &ViewOptions, step: &Step) -> Option<Vec<String>> {
     Some([comparisons, reported_vote_wordings(view, &pmax_winners)?].concat())
 }
 
-/// Returns `⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩` if phase 1 reported just one slot, with votes for
-/// different commands. The longer wordings list all the losing votes.
+/// Describes how pmax chose between votes for different commands, as in
+/// `⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩`. The longer versions list every losing vote, and the shorter
+/// ones only the closest rival.
+///
+/// Returns `None` unless phase 1 reported votes in exactly one slot, and those votes disagree.
 fn vote_comparison_wordings(
     view: &ViewOptions,
     step: &Step,
@@ -385,8 +392,8 @@ pub struct VisibleField {
     pub values: Vec<(String, bool)>,
     /// The value that the last step replaced, unless the variable is a list.
     pub previous_value: Option<String>,
-    /// Text to append if there is room. It is ` (none)` for an acceptor's initial ballot, which is
-    /// written `0` and could be mistaken for `0.0`.
+    /// Text to append if there is room. An acceptor's initial ballot gets the suffix ` (none)`,
+    /// because a bare `0` could be mistaken for `0.0`.
     pub suffix: &'static str,
     /// Number of earlier entries that were left out of `values`.
     pub omitted: usize,

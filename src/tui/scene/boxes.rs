@@ -67,8 +67,8 @@ fn process_box(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) ->
     match process {
         ProcessId::Leader(id) => {
             let leader = world.leader_state(id);
-            // A view that hides what is chosen also hides the "outdated" badge. Both are facts that
-            // no process can observe at the moment when they become true.
+            // A view that hides what is chosen also hides the "outdated" badge. The two are alike:
+            // when a command becomes chosen or a leader becomes outdated, no process knows it yet.
             let may_mark_outdated = story.marks_outdated_leaders && view.shows_concept(Chosen);
             if may_mark_outdated && outdated_leaders(world).any(|outdated| outdated.id == id) {
                 node.badge = Some(NodeBadge::Outdated);
@@ -186,8 +186,8 @@ pub(super) fn side_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<SideV
 
 /// Returns the processes on each side of the partition, the largest side first.
 ///
-/// Clients and hidden processes that belong to none of the partition's groups go on the first side.
-/// If any other process belongs to no group, all processes are returned as a single side.
+/// A client or a hidden process that isn't in any of the partition's groups goes on the first side.
+/// If any other process isn't in a group, all processes are returned as a single side.
 fn partition_sides(view: &ViewOptions, world: &World) -> Vec<Vec<ProcessId>> {
     let cluster = world.cluster();
     let groups = world.partition().map(|cut| cut.groups_by_size()).unwrap_or_default();
@@ -211,8 +211,8 @@ fn badge(state: &State, process: ProcessId) -> Option<NodeBadge> {
         return Some(NodeBadge::Crashed);
     }
     let role_badge = role_badge(state, process);
-    // "Slow" replaces the role's badge, except for "preempted" and "conflict". The "active" badge
-    // can be replaced because the leader's border also shows that it is active.
+    // "Slow" replaces any role badge except "preempted" and "conflict". Replacing "active" loses
+    // nothing, because the leader's border also shows that it is active.
     let is_alarming = matches!(role_badge, Some(NodeBadge::Preempted | NodeBadge::Conflict));
     if world.is_slow(process) && !is_alarming {
         return Some(NodeBadge::Slow);

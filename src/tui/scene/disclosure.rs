@@ -14,7 +14,7 @@ pub(super) struct Disclosure {
     pub(super) spoiler: Option<Spoiler>,
     /// Whether the "Next:" line says what the step will lead to.
     pub(super) shows_outcome: bool,
-    /// Whether to say if the cluster is stuck, and why.
+    /// Whether the screen may report that the cluster is stuck, and why.
     pub(super) shows_progress: bool,
     /// Whether to add notes, such as that a replica is lagging.
     pub(super) shows_notes: bool,
@@ -34,7 +34,8 @@ pub enum Spoiler {
 pub(super) enum DetailLevel {
     /// Every violated invariant is reported.
     Full,
-    /// Steps about hidden messages are not reported, nor are invariants other than agreement.
+    /// Agreement is the only invariant whose violation is reported. A step that acts on a hidden
+    /// message is not reported.
     Simplified,
 }
 

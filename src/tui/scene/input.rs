@@ -43,7 +43,7 @@ pub struct SceneInput<'a> {
 /// The kinds of screen that show a run.
 #[derive(Clone, Copy)]
 pub enum ScreenKind<'a> {
-    /// [Free play](crate::tui::app::Session). If the user came here from a lesson, this has the
+    /// [Free play](crate::tui::app::Session). If the user came here from a lesson, this holds the
     /// page that they left.
     FreePlay(Option<SourcePage<'a>>),
     /// A lesson's task, until it is solved.
@@ -145,7 +145,8 @@ pub struct SourcePage<'a> {
     pub frame: &'a LessonFrame,
     /// Whether the screen is still laid out like that frame, and not like the sandbox.
     pub keeps_page_layout: bool,
-    /// Whether the user has taken no step, other than the change that opened the experiment.
+    /// Whether the user has yet to take a step. The change that opened the experiment doesn't
+    /// count.
     pub is_at_start: bool,
 }
 

@@ -104,8 +104,8 @@ fn list_messages<'a>(
         .collect()
 }
 
-/// Merges messages that differ only in slot and command (a [`Bundle`]) into the label of the
-/// oldest, as in `p2a(0.1) slots 1–3`.
+/// Gives each [`Bundle`] a shared label, such as `p2a(0.1) slots 1–3`. A bundle's messages differ
+/// only in slot and command, and are merged into the label of the oldest one.
 fn merge_labels_across_slots<'a>(
     messages: Vec<MessageView<'a>>,
     run: &RunTree,
@@ -167,7 +167,8 @@ fn prominence(
         Highlight::Next => message.is_next && !message.is_held(),
     };
     // Highlight nothing while the user is selecting a message, because that would compete with the
-    // selection. Don't highlight a message from a crashed sender, which would then look alive.
+    // selection. Don't highlight a message from a crashed sender either, because that would make
+    // the sender look alive.
     let is_highlighted = is_highlight_candidate
         && !input.is_selecting_message()
         && input.run.world().is_up(message.envelope.from);
@@ -199,13 +200,13 @@ fn prominence(
 
 /// Folds the less relevant messages at each acceptor that has a crowd.
 ///
-/// If `has_too_many_messages` is set, the messages at every acceptor are a crowd. Otherwise there
-/// are crowds only while a ballot and phase are [in focus](phase_in_focus). An acceptor then has a
-/// crowd if one of its messages is not in focus, or if it has both a request and a reply.
+/// If `has_too_many_messages` is set, every acceptor has a crowd. Otherwise crowds exist only while
+/// a ballot and phase are [in focus](phase_in_focus). In that case, an acceptor has a crowd if one
+/// of its messages is not in focus, or if it has both a request and a reply.
 ///
 /// *Narrated* messages never fold. They are the messages that the last step sent and, usually, the
 /// next message. The next message doesn't count as narrated if [`has_milestone_caused_broadcast`]
-/// or [`would_late_rejection_hide_requests`].
+/// or [`would_late_rejection_hide_requests`] returns `true`.
 ///
 /// An acceptor without a narrated message keeps the label of one message that is in focus. If there
 /// is no focus, the acceptor keeps a label only if it has a single message.
@@ -259,11 +260,11 @@ fn fold_crowds(messages: &mut [MessageView<'_>], story: &Story<'_>, has_too_many
     }
 }
 
-/// Returns `true` if the last step is a milestone at which a delivery made a leader send new
+/// Returns `true` if the last step is a milestone, and its delivery made a leader send new
 /// requests. That happens when a leader wins an election, or is preempted and retries at once.
 ///
-/// The picture is then about the new requests. The label of a next message from an earlier phase
-/// would only obstruct their wires.
+/// The picture is then about the new requests. If the next message is left over from an earlier
+/// phase, its label would only obstruct their wires.
 fn has_milestone_caused_broadcast(messages: &[MessageView<'_>], story: &Story<'_>) -> bool {
     matches!(story.subject, Some(Subject::Delivered(_)))
         && messages.iter().any(|message| message.is_just_sent && is_request(message))
@@ -281,8 +282,8 @@ const fn is_request(message: &MessageView<'_>) -> bool {
     matches!(message.envelope.to, ProcessId::Acceptor(_))
 }
 
-/// Returns the ballot and phase that are *in focus*, which means that their messages may keep their
-/// labels in a crowd.
+/// Returns the ballot and phase that are *in focus*. In a crowd, messages of that ballot and phase
+/// may keep their labels.
 ///
 /// The focus comes from the narrated messages that can be delivered. If none of them belongs to a
 /// phase, it comes from the message that has just caused a milestone. Failing that, it is the

@@ -77,15 +77,15 @@ pub struct Scene<'a> {
     pub grows_with_terminal: bool,
     /// The vote grid, if there is one.
     pub votes: Option<VoteGrid>,
-    /// Whether to add the log grid to the layout of a lesson's page during free play, because some
-    /// replica's log is not shown in a box.
+    /// Whether to add the log grid when free play keeps a lesson page's layout. The grid is needed
+    /// if some replica's log is not shown in a box.
     pub shows_log_grid: bool,
     /// Whether any invariant is violated.
     pub safety: SafetyStatus,
     /// Whether the cluster can still decide, or `None` if that is hidden.
     pub progress: Option<ProgressVerdict>,
-    /// A headline such as `slot 1: A is chosen`. It is about the task's slot if there is one, and
-    /// otherwise about the slot that was chosen most recently.
+    /// A headline such as `slot 1: A is chosen`. It names the task's slot if there is one, and
+    /// otherwise the most recently chosen slot.
     pub chosen_headline: Option<String>,
     /// The lines below the cluster, in order.
     pub narration: Vec<StatusLine>,

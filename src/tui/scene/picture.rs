@@ -71,15 +71,15 @@ pub struct ClusterPicture<'a> {
     /// Whether the page has a question or a task. The layout then tries to make room for the labels
     /// of the deliverable messages, which the student has to read.
     pub is_on_exercise_page: bool,
-    /// Whether to draw a caption that explains the role of each row of boxes, as a new sandbox
-    /// does.
+    /// Whether each row of boxes gets a caption that explains its role. A new sandbox has these
+    /// captions.
     pub explains_roles: bool,
     /// Whether the picture includes details, such as the clients' operations. If room is short,
     /// such a picture may leave out minor fields and the clients' boxes.
     pub shows_details: bool,
-    /// The pictures of all the [runs](crate::lesson::LessonFrame::runs_for_layout) that a lesson's
-    /// page is laid out for. The layout makes room for each of them, so that no box moves from step
-    /// to step. Empty in the sandbox.
+    /// One picture for each step of a lesson's page, built from the frame's
+    /// [runs](crate::lesson::LessonFrame::runs_for_layout). The layout makes room for all of these
+    /// pictures, so that no box moves from step to step. Empty in the sandbox.
     pub pictures_of_all_page_steps: Vec<Self>,
     /// Whether crowds fold. They do in free play, except during timed autoplay and while the user
     /// is choosing messages by hand.
@@ -169,10 +169,11 @@ pub struct ProcessBox {
     ///
     /// It is `None` if the box marks no changes, for example because this process didn't act.
     pub changed_fields: Option<Vec<ProcessField>>,
-    /// If this acceptor voted for the pvalue that has just become chosen, the text of that pvalue
-    /// (as it is written in `accepted`) and its command.
+    /// The pvalue that has just become chosen, if this acceptor voted for it. Holds the pvalue's
+    /// text, as written in `accepted`, and its command.
     pub vote_for_newly_chosen: Option<(String, CommandId)>,
-    /// Alternative wordings of the process's status, such as `waiting for slot 2`, longest first.
+    /// The process's status, such as `waiting for slot 2`, in several versions from longest to
+    /// shortest.
     pub status_wordings: Vec<String>,
     /// The replies that a leader is counting.
     pub tally: Option<Tally>,
@@ -226,8 +227,8 @@ pub struct SideView {
     pub processes: Vec<ProcessId>,
     /// Whether it has the most machines. In a tie, only one side counts as the largest.
     pub is_largest: bool,
-    /// How the running acceptors on this side count toward the quorums of phase 1 and phase 2. It
-    /// is `None` if the screen hides quorums.
+    /// The phase 1 and phase 2 quorums, counting only the running acceptors on this side. It is
+    /// `None` if the screen hides quorums.
     pub quorums: Option<[QuorumTally; 2]>,
 }
 
@@ -240,11 +241,11 @@ pub struct MessageView<'a> {
     pub state: MessageState,
     /// How much it stands out.
     pub prominence: Prominence,
-    /// The number of its copies in flight.
+    /// How many copies of it are in flight.
     pub copies: u32,
     /// The slots of the messages that have been merged into its label.
     pub merged_slots: Vec<Slot>,
-    /// A message that the last step sent, and that was merged into this older message's label.
+    /// A message that the last step sent, if it has been merged into this older message's label.
     pub newly_merged_message: Option<&'a Envelope>,
     /// Whether the last step sent this message or a message that is merged into its label.
     pub is_just_sent: bool,
@@ -361,15 +362,15 @@ pub enum Prominence {
     /// It is the next message to be delivered.
     Next,
     /// It is the subject at a [milestone](crate::engine::narration::Milestone) in free play, such
-    /// as the p1b that has won an election. It gets the colored background instead of the next
-    /// message, but the next message's label still has priority for room.
+    /// as the p1b that has won an election. It takes the colored background from the next message.
+    /// But if room is short, the next message's label still has priority.
     MilestoneSubject,
     /// The last step delivered it, and that step is either scripted or a milestone, such as a
     /// decision. Its label has priority over the labels of ordinary waiting messages, unless there
     /// is only one row for labels.
     ImportantDelivery,
-    /// The user chose it by hand and has just delivered it. Other labels move to make room for its
-    /// label, unless one of them would become a dot.
+    /// The user chose it by hand and has just delivered it. Other labels may move to make room for
+    /// its label, but none of them is reduced to a dot.
     DeliveredByUser,
     /// The last step sent, delivered or lost it.
     Recent,

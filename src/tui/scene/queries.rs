@@ -81,7 +81,7 @@ pub fn just_sent_messages<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
     sent.filter(|envelope| is_displayed(input.view, input.run.world(), envelope)).collect()
 }
 
-/// Returns the displayed messages in flight, sorted by the process beside whose box each is drawn.
+/// Returns the displayed messages in flight, sorted by the box at which they are drawn.
 pub fn messages_by_box<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
     let anchor = |envelope: &&Envelope| {
         let state = MessageState::in_flight(input.run.world(), envelope);

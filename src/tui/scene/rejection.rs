@@ -9,8 +9,8 @@ use crate::engine::sim::{Envelope, Step, World};
 /// How a rejection is marked. `Display` gives the note that follows the message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rejection {
-    /// The reply rejects this ballot, and carries a higher ballot that can preempt the leader. It
-    /// is drawn in red.
+    /// The reply rejects this ballot and carries a higher one, so it can preempt the leader. It is
+    /// drawn in red.
     Preempting(Ballot),
     /// The reply rejects this ballot but carries a lower one, because the acceptor has missed or
     /// forgotten the p1a. It can't preempt the leader, so it is drawn in gray.

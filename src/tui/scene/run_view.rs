@@ -2,7 +2,8 @@
 //! replicas' logs.
 //!
 //! These widgets show as many steps or slots as fit. A scene doesn't know the screen's size, so it
-//! can't prepare their contents. Instead, they get the run with limits on what they may reveal.
+//! can't prepare their contents. The widgets therefore get the run itself, along with limits on
+//! what they may reveal.
 
 use std::time::Duration;
 

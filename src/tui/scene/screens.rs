@@ -44,8 +44,8 @@ impl<'a> Scene<'a> {
             ScreenKind::Task { frame, .. } => {
                 Self::interactive(input).with_page_layout(input, frame, TextPlacement::Below)
             }
-            // A page with a plot doesn't describe individual steps, so its story and narration read
-            // none. Reading a step would force the plotted run to be replayed.
+            // A page with a plot doesn't describe individual steps. Its story and narration must
+            // not even read a step, because that would force the plotted run to be replayed.
             ScreenKind::Page(frame) if frame.timed_part.is_some() => {
                 let scene = Self {
                     narration: plot_status_lines(input),
@@ -93,8 +93,9 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Returns a figure for an exam question, which shows the state of `scene` with the parts that
-    /// are visible in `view`. Nothing is highlighted, and rejections and quorums are not marked.
+    /// Returns a figure for an exam question. The figure shows the state of `scene`, limited to
+    /// what `view` makes visible. Nothing is highlighted, and rejections and quorums are not
+    /// marked.
     pub fn exam_figure(scene: &Self, view: &'a ViewOptions) -> Self {
         let input = &SceneInput::new(scene.run_view.run, view);
         let run_view = RunView { spoiler: Some(Spoiler::Answer), ..RunView::new(input) };
@@ -114,9 +115,10 @@ impl<'a> Scene<'a> {
             disclosure.shows_progress.then(|| ProgressVerdict::of(run.state(), run.clock()));
         let scene = Self::new(input, run_view, Story::of(input));
         let votes = vote_grid(input).and_then(|grid| match progress {
-            // During a duel, show the undecided slot that the header names, although the leaders
-            // also repeat phase 2 for the chosen slots. If agreement is violated, the header
-            // reports the violation instead of the duel, so keep the usual grid.
+            // During a duel, show the undecided slot that the header names. The usual grid might
+            // show a chosen slot, because the leaders repeat phase 2 for those too. If agreement is
+            // violated, the header reports the violation instead of the duel, so keep the usual
+            // grid.
             Some(ProgressVerdict::Duel(_, slot))
                 if !matches!(scene.safety, SafetyStatus::AgreementViolated(_)) =>
             {
@@ -161,9 +163,9 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Adds the layout of the page of `frame`: its panels, the pictures of all its steps, and the
-    /// placement of its text. If there are no boxes and no panels, the text is centered, unless
-    /// `placement` puts it above.
+    /// Lays the scene out like the frame's page. This adds the page's panels, the pictures of all
+    /// its steps, and the placement of its text. If there are no boxes and no panels, the text is
+    /// centered, unless `placement` puts it above.
     fn with_page_layout(
         mut self,
         input: &SceneInput<'a>,
@@ -215,8 +217,8 @@ impl<'a> Scene<'a> {
     }
 }
 
-/// Returns the picture for an item of the home menu. It includes only the messages that the last
-/// step sent to visible processes.
+/// Returns the picture for an item of the home menu. It shows a message only if the last step sent
+/// it and its receiver is visible.
 pub fn home_menu_picture<'a>(input: &SceneInput<'a>) -> ClusterPicture<'a> {
     let story = Story { subject: None, ..Story::of(input).for_figure(false) };
     let mut picture = picture(input, &story);

@@ -47,7 +47,7 @@ pub struct StatusLine {
     /// replaces that markup with the name of the key or, on a phone, the name of the matching
     /// button.
     pub text: String,
-    /// A shorter text to show if `text` doesn't fit. If this is `None`, `text` is truncated
+    /// A shorter version to show if `text` doesn't fit. If this is `None`, `text` is truncated
     /// instead.
     pub shorter_text: Option<String>,
 }
@@ -179,8 +179,8 @@ fn stall_reason(input: &SceneInput<'_>) -> Option<String> {
     }
 }
 
-/// Returns why the run has stalled, and what would help. Returns `None` if it hasn't, or if
-/// the screen hides that.
+/// Returns why the run has stalled, and what would help. Returns `None` if the run hasn't stalled,
+/// or if the screen hides stalls.
 pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
     let run = input.run;
     if has_hit_run_size_limit(input) {

@@ -26,8 +26,8 @@ use crate::lesson::format::PagePanel;
 pub(super) struct Story<'a> {
     /// The step whose changes the boxes mark.
     pub(super) step: Option<&'a Step>,
-    /// The step whose replaced proposals the boxes mark. Only exported figures set this, because
-    /// they have no `step` and mark no other changes.
+    /// Like `step`, but the boxes mark only the proposals that this step replaced. Only exported
+    /// figures set this, because they have no `step` and mark no other changes.
     pub(super) step_for_replaced_proposals: Option<&'a Step>,
     /// The message that the picture is about.
     pub(super) subject: Option<Subject<'a>>,
@@ -122,8 +122,8 @@ impl<'a> Story<'a> {
             is_displayed(input.view, input.run.world(), next)
                 && (!shows_code_of_last_step || input.is_selecting_message())
         });
-        // If the last step isn't reported, as with a page's `setup`, the reader didn't see it. In
-        // that case, don't highlight what it sent if Space delivers some other message.
+        // The reader doesn't see an unreported step, such as one in a page's `setup`. Don't
+        // highlight the messages from such a step if Space would deliver a different message.
         let may_mark_broadcast =
             step.is_some() || next.is_none_or(|next| just_sent_messages(input).contains(&next));
         Self {
@@ -134,7 +134,8 @@ impl<'a> Story<'a> {
                 _ => subject_of_last_step(input),
             },
             next,
-            // A lesson may drop a whole broadcast at one key press, with one step per message.
+            // One key press in a lesson may drop a whole broadcast, which takes one step per
+            // message. Show all of those messages as lost.
             lost: lost_messages(input, usize::MAX),
             is_broadcast: may_mark_broadcast && is_broadcast(input),
             marks_rejections_and_quorums: !frame.hides_marks(),
@@ -197,9 +198,9 @@ impl<'a> Story<'a> {
     }
 }
 
-/// Returns the message in flight that the picture emphasizes. A prompt for a message, such as the
-/// prompt for which one to drop, starts with this message selected, unless the page hides messages
-/// of its kind.
+/// Returns the message in flight that the picture emphasizes. When a prompt asks for a message,
+/// such as one to drop, this message is selected initially. The exception is a page that hides this
+/// kind of message.
 pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
     let story = Story::of(input);
     match (story.highlight(input.run.get_or_replay()), story.subject) {
@@ -214,8 +215,8 @@ pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
 fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
     let is_from_acceptor = |envelope: &Envelope| matches!(envelope.from, ProcessId::Acceptor(_));
     let delivered = shown_delivery(input)?;
-    // Leave out the reply of an acceptor that has no box. It would be drawn above the leader,
-    // although acceptors belong below.
+    // Leave out a reply if its acceptor has no box. The reply would be drawn above the leader,
+    // which is the wrong side for a message from an acceptor.
     if is_from_acceptor(delivered) && !input.view.shows_process(delivered.from) {
         return None;
     }

@@ -28,8 +28,8 @@ pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
     slot.map_or(Some(grid_with_votes), |slot| RunView::new(input).vote_grid(slot))
 }
 
-/// Returns the grid of the most relevant slot, or `None` if that slot has no votes. It doesn't fall
-/// back to another slot, because that slot would not match the lesson's text.
+/// Returns the grid of the most relevant slot, or `None` if that slot has no votes. There is no
+/// fallback, because a grid for another slot would not match the lesson's text.
 fn vote_grid_of_most_relevant_slot(input: &SceneInput<'_>) -> Option<VoteGrid> {
     nonempty_vote_grid(input, slots_by_relevance(input).next()?)
 }
@@ -54,8 +54,8 @@ fn nonempty_vote_grid(input: &SceneInput<'_>, slot: Slot) -> Option<VoteGrid> {
     (is_wanted && !votes.rows.is_empty()).then_some(votes)
 }
 
-/// Returns a headline such as `slot 1: A is chosen`. It is about the task's slot if there is one,
-/// and otherwise about the slot that was chosen most recently.
+/// Returns a headline such as `slot 1: A is chosen`. It names the task's slot if there is one, and
+/// otherwise the most recently chosen slot.
 ///
 /// Returns `None` if nothing is chosen in that slot, or if the view hides what is chosen.
 pub(super) fn chosen_headline(input: &SceneInput<'_>) -> Option<String> {
@@ -94,7 +94,8 @@ fn current_slot(input: &SceneInput<'_>) -> Option<Slot> {
     if let Some(slot) = input.next_message().and_then(slot_of) {
         return Some(slot);
     }
-    // A client's request has no slot yet, so use `slot_in`, for which the replica will propose it.
+    // A client's request has no slot yet. Use the receiving replica's `slot_in`, because the
+    // replica will propose the request for that slot.
     let world = input.run.world();
     world.deliverable_messages().find_map(|envelope| match (envelope.message.kind(), envelope.to) {
         (MessageKind::Request, ProcessId::Replica(id)) => Some(world.replica(id)?.state.slot_in),
