@@ -112,8 +112,8 @@ pub(super) fn measurement_named_in(
 }
 
 fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {
-    // Parsing a delivery performs the check, because it succeeds only if exactly one message in
-    // flight matches.
+    // Check by parsing a `deliver` action. That succeeds only if exactly one message in flight
+    // matches.
     match parse_action(&format!("deliver {message}"), world) {
         Ok(_) => Ok(()),
         Err(cause) => Err(AssertionError::NotInFlight { message: message.to_owned(), cause }),

@@ -1,5 +1,5 @@
-//! The lessons that are compiled into the program, and the links from each line of pseudocode to
-//! the page that explains it.
+//! The lessons that are compiled into the program. This module also links each line of pseudocode
+//! to the page that explains it.
 
 use std::sync::{Arc, OnceLock};
 

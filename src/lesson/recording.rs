@@ -1,6 +1,6 @@
 //! Writes a recorded run as a lesson file.
 //!
-//! A caption is a text that the user attached to a step. Each caption becomes a page. The steps
+//! A caption is a note that the user attached to a step. Each caption becomes a page. The steps
 //! after the last caption get a page for each [`Milestone`], such as an election or a decision.
 
 use std::collections::BTreeSet;
@@ -31,9 +31,9 @@ const FIELD_INDENT: &str = "            ";
 /// The indentation of the lines of a page's text, except for the first.
 const TEXT_INDENT: &str = "                ";
 
-/// The start of every page's `shows`, the list of what the page displays. Replicas are added only
-/// where they are needed, because on an 80x24 screen they leave too little room for the acceptors'
-/// `accepted`.
+/// The items in every page's `shows` list, which says what the page displays. Replicas are added
+/// only on pages that need them. On an 80x24 screen, they leave too little room for the acceptors'
+/// `accepted` lists.
 const ALWAYS_SHOWN_ITEMS: &str = r#""leaders.active", "leaders.ballot_num", "leaders.proposals",
         "acceptors.ballot_num", "acceptors.accepted", "acceptors.gc_slot", "rules""#;
 /// Added to `shows` unless the caption asks a question, because these items could give the answer
@@ -45,7 +45,7 @@ const REPLICA_ITEMS: &str = r#""replicas.proposals", "replicas.log""#;
 /// invariant.
 const VIOLATION_ITEMS: &str = r#""details""#;
 
-/// The maximum number of milestones after the last caption that get their own page.
+/// The maximum number of milestone pages after the last caption.
 const MAX_MILESTONES: usize = 15;
 
 /// The maximum width of a title that is taken from a caption's question. It leaves room for the
@@ -65,8 +65,8 @@ pub struct Recording<'a> {
 impl Recording<'_> {
     /// Returns the text of a lesson file.
     ///
-    /// Pages are made for the captions of all branches, and then for the later milestones and the
-    /// last step of the current branch. Timestamps are dropped.
+    /// Each caption on any branch gets a page. After those pages come the current branch's
+    /// remaining milestones, and then its last step. Timestamps are dropped.
     ///
     /// The result is not validated. It can exceed the size limits of a lesson if the run has
     /// hundreds of captions, or dozens of captions late in a very long run.
@@ -89,7 +89,7 @@ impl Recording<'_> {
         text + "    ],\n)\n"
     }
 
-    /// Returns the step number of the first caption that exceeds the limit on a lesson's texts.
+    /// Returns the step number of the first caption that is too long for a lesson page.
     pub fn step_of_overlong_caption(&self) -> Option<u32> {
         let is_overlong = |caption| escape_markdown(caption).chars().count() > MAX_TEXT_CHARS;
         let mut nodes = self.run.captioned_nodes();
@@ -97,7 +97,7 @@ impl Recording<'_> {
         Some(self.run.step_number_of(node))
     }
 
-    /// Returns the nodes of the run's tree at which the pages end, in order.
+    /// Returns the tree node at which each page ends, in page order.
     fn page_end_nodes(&self) -> Vec<TreeNodeId> {
         let mut nodes: Vec<_> = self.run.captioned_nodes().collect();
         // Skip the milestones at or before a caption. The captions' pages come first and already
@@ -242,9 +242,9 @@ fn format_say_field(line: &str) -> String {
     textwrap::fill(&field, options).trim_start().to_owned()
 }
 
-/// Splits the `say` field into the pieces between which a line may be wrapped. It splits only at a
-/// single space before a letter, because a line break elsewhere could change the meaning of the
-/// Markdown. Before `-` or `1.`, for example, a line break would start a list.
+/// Splits the `say` field wherever a line break is safe. It splits only at a single space before a
+/// letter, because a line break elsewhere could change the meaning of the Markdown. Before `-` or
+/// `1.`, for example, a line break would start a list.
 fn split_before_words(field: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
     let is_break = |&index: &usize| {
         let (before, after) = field.split_at(index);

@@ -3,8 +3,8 @@
 //!
 //! A plot covers thousands of steps of about 13 KB each, but drawing it requires only the last
 //! state and the clock. Panels, experiments, saved files and some menus need the steps too. The
-//! steps are then recorded by playing the timetable again, and are kept until the lesson moves to
-//! another frame.
+//! first time that one of them asks, the timetable is played again to record the steps. The steps
+//! are kept until the lesson moves to another frame.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -20,9 +20,9 @@ const MAX_PLAYING_TIME: Duration = Duration::from_secs(5);
 /// A run at the state that is on screen. Only [`Self::get_or_replay`] can be expensive.
 #[derive(Clone, Copy, Debug)]
 pub enum ShownRun<'a> {
-    /// A run whose steps are already recorded.
+    /// An ordinary run, with all its steps in memory.
     Recorded(&'a RunTree),
-    /// The run of a lesson's plot.
+    /// The timed simulation behind a lesson's plot. Its steps are recorded only on demand.
     Plotted(&'a PlottedRun),
 }
 
@@ -79,7 +79,7 @@ impl<'a> From<&'a RunTree> for ShownRun<'a> {
     }
 }
 
-/// The run of a plot, at some time within one [`TimedPart`].
+/// The simulation behind a plot, positioned at some time within one [`TimedPart`].
 #[derive(Debug)]
 pub struct PlottedRun {
     part: Arc<TimedPart>,
@@ -87,8 +87,8 @@ pub struct PlottedRun {
     /// time have been played. This is `None` once the whole part has been played.
     played_until: Option<Duration>,
     current: UnrecordedRun,
-    /// The run with all steps up to the end of `part`, recorded on demand. Its current position is
-    /// kept at the same step as `current`.
+    /// Every step up to the end of `part`, recorded on first use. Whenever `current` moves, this
+    /// run jumps to the same step.
     recorded: OnceLock<RunTree>,
 }
 

@@ -110,8 +110,8 @@ impl Task {
         self.spec.allow.iter().map(|&kind| (kind, self.spec.limit(kind)))
     }
 
-    /// Returns an error that lists the kinds of action that this task allows. It is used to refuse
-    /// any other input, such as starting autoplay or adding a caption.
+    /// Returns the error for an input that no task allows, such as starting autoplay or adding a
+    /// caption. The error lists the kinds of action that this task does allow.
     pub fn refusal_of_other_moves(&self) -> ActionNotAllowed {
         self.spec.refusal_of_other_moves()
     }
@@ -177,7 +177,8 @@ impl Task {
         self.steps_in_attempt(run).into_iter().map(|step| step.action.kind()).collect()
     }
 
-    /// Returns the client requests of the author's solution that the student has not submitted yet.
+    /// Returns the client requests that are in the author's solution but not yet in the student's
+    /// `run`.
     fn unsubmitted_solution_requests(&self, run: &RunTree) -> Vec<ClientRequest> {
         let mut left: Vec<&Action> = self.solution.iter().collect();
         for step in self.steps_in_attempt(run) {
@@ -215,7 +216,8 @@ impl Task {
         self.spec.uses_left(kind, &self.action_kinds_so_far(run)).or(default_limit)
     }
 
-    /// Returns `false` if the solution needs an action that no search tries, such as wiping a disk.
+    /// Returns `true` if the search can try every kind of action in the author's solution. Some
+    /// kinds, such as wiping a disk, are never searched.
     fn solution_uses_only_searched_actions(&self) -> bool {
         self.solution.iter().map(Action::kind).all(|kind| Budget::SEARCHED_KINDS.contains(&kind))
     }

@@ -27,12 +27,12 @@ pub enum ActionNotAllowed {
     /// The student's attempt has reached the maximum length.
     #[error("a task can take at most {MAX_TASK_STEPS} steps")]
     TooManySteps,
-    /// The action names a ballot, as in `elect L0 5`. No task allows that, because the search that
-    /// tells whether the goal is still reachable never tries it.
+    /// The action names a ballot, as in `elect L0 5`. Tasks forbid this because the search for dead
+    /// ends never tries explicit ballots, and so could wrongly report that the goal is unreachable.
     #[error("a task picks the ballot for you; omit the ballot number")]
     ExplicitBallot,
-    /// The action restarts a machine that is up. No task allows that, because the machine would
-    /// crash first, and that crash would bypass the task's limit on crashes.
+    /// The action restarts a machine that is up. Such a restart includes a crash, so allowing it
+    /// would let the student get around the task's limit on crashes.
     #[error("{0} is up, and a task restarts only nodes that have crashed")]
     RestartWithoutCrash(Machine),
     /// The action is not one of the kinds that the task permits. The list holds the permitted
@@ -208,8 +208,8 @@ fn describe_missed_goal(goal: &Predicate, state: &State) -> String {
     )
 }
 
-/// Returns why the solution of `task` can't take an action of `kind`. If a field of the task would
-/// permit the action, the message says how to change that field.
+/// Explains to the author why their solution can't use an action of `kind`. If changing a field of
+/// `task` would permit the action, the message suggests that change.
 fn explain_to_author(refusal: &ActionNotAllowed, task: &TaskSpec, kind: ActionKind) -> String {
     match refusal {
         ActionNotAllowed::KindNotAmong(_) => {

@@ -19,7 +19,7 @@ use crate::engine::syntax::{
 };
 use crate::engine::wording::truncate;
 
-/// The maximum size of a lesson file. It is large enough for a lesson that is made from the longest
+/// The maximum size of a lesson file. It is large enough for a lesson generated from the longest
 /// possible run.
 const MAX_FILE_BYTES: usize = 4 << 20;
 const MAX_PAGES: usize = 200;
@@ -275,8 +275,8 @@ impl Lesson {
         Ok(())
     }
 
-    /// Checks that the entries in the `shows` lists of the lesson and its pages exist in one of the
-    /// lesson's clusters. The lists of stages are not checked.
+    /// Checks that every `shows` entry refers to something in one of the lesson's clusters. This
+    /// covers the lesson's own list and each page's list, but not the lists in demo stages.
     fn check_shows_lists(&self) -> Result<(), FieldError> {
         let mut existing: BTreeSet<ViewItem> = ViewItem::all_in_cluster(self.cluster).collect();
         let mut lists = vec![(FieldPath::ROOT, &self.shows)];
@@ -297,8 +297,8 @@ impl Lesson {
         Ok(())
     }
 
-    /// Returns the cluster, options and names from which the lesson's initial state is built. The
-    /// actions in [`Self::setup`] are applied to that state.
+    /// Returns the cluster, options and names for the lesson's initial state, before the actions in
+    /// [`Self::setup`] are applied.
     pub fn cluster_setup(&self) -> Setup {
         Setup { names: self.names.clone(), ..Setup::new(self.cluster, self.options.clone()) }
     }

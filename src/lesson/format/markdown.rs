@@ -1,5 +1,5 @@
-//! Parses and checks the Markdown in lessons, which is the subset of `CommonMark` that a terminal
-//! can show.
+//! Parses and checks the Markdown in lessons. Lessons use the subset of `CommonMark` that a
+//! terminal can show.
 //!
 //! A page can show emphasis, code, lists and inline links. Any other element, such as a heading, is
 //! shown as it was typed, and `paxoscope check` reports it as a [`MarkdownProblem`]. The screen and
@@ -14,8 +14,8 @@ use crate::engine::syntax::is_unprintable;
 
 const LINK_SCHEMES: [&str; 3] = ["https://", "http://", "mailto:"];
 const WEB_SCHEMES: [&str; 2] = ["https://", "http://"];
-/// A no-break space, which is put before a single line such as a choice. It keeps the parser from
-/// reading the line as a list or a quotation, which would happen to `>= 0.1`.
+/// A no-break space to put before single-line text, such as a choice. Without it, the parser could
+/// mistake the line for a list or a quotation. For example, `>= 0.1` would become a quotation.
 const INLINE_PREFIX: &str = "\u{a0}";
 
 /// A run of text in a single style.
@@ -171,9 +171,8 @@ pub fn escape_markdown(line: &str) -> String {
     markdown
 }
 
-/// Joins two texts. `second` continues the last paragraph of `first` if `first` ends with a
-/// paragraph and `second` starts with one. Otherwise, such as after a list, a blank line separates
-/// them.
+/// Joins two pieces of Markdown. If `first` ends with a paragraph and `second` starts with one, the
+/// two paragraphs are merged. Otherwise, such as after a list, a blank line separates the pieces.
 pub fn join_markdown(first: &str, second: &str) -> String {
     let are_paragraphs = Parser::new(first).last() == Some(Event::End(TagEnd::Paragraph))
         && Parser::new(second).next() == Some(Event::Start(Tag::Paragraph));
@@ -190,7 +189,7 @@ pub(crate) fn first_markdown_problem(text: &str) -> Option<(MarkdownProblem, usi
 /// Returns the byte offset of the first formula between dollar signs.
 ///
 /// This follows Pandoc's rule, which leaves prices alone: the closing `$` must not follow a space
-/// or precede a digit. The parser checks only for the space.
+/// or precede a digit. The parser checks only for the space, so this function checks for the digit.
 fn first_tex_formula(text: &str) -> Option<usize> {
     let mut events = Parser::new_ext(text, Options::ENABLE_MATH).into_offset_iter();
     let (_, range) = events.find(|(event, range)| {
@@ -247,9 +246,9 @@ pub(crate) fn as_inline(line: &str) -> String {
     format!("{INLINE_PREFIX}{line}")
 }
 
-/// Removes the indentation that `text` has because of its place in a file, which Markdown would
-/// read as code. The first line doesn't count toward that indentation, because it follows the
-/// opening quotation mark.
+/// Removes the lesson file's indentation from `text`, so that Markdown doesn't read the text as
+/// code. The first line is ignored when measuring the indentation, because it starts right after
+/// the opening quotation mark.
 pub(super) fn without_file_indentation(text: &str) -> String {
     let text = text.replace("\r\n", "\n").replace('\t', "    ");
     let (first, rest) = text.split_once('\n').unwrap_or((&text, ""));
@@ -273,8 +272,8 @@ fn why_unsupported(event: &Event<'_>, before: &str) -> Option<MarkdownProblem> {
         Event::Start(Tag::Image { .. }) => Some(MarkdownProblem::Image),
         Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_) => Some(MarkdownProblem::Html),
         Event::Start(Tag::Emphasis) if is_in_word => Some(MarkdownProblem::StarInWord),
-        // Refuse reference links. Each use would be shown with the full address, so a short text
-        // could become enormous.
+        // Refuse reference links. Each use would be shown with the full address, so a short page
+        // could expand to an enormous size.
         Event::Start(Tag::Link {
             link_type: LinkType::Reference | LinkType::Collapsed | LinkType::Shortcut,
             ..
@@ -305,7 +304,7 @@ fn shown_events(text: &str) -> Vec<Event<'_>> {
             continue;
         }
         match event {
-            // Replace unprintable characters, which the parser can produce by decoding an entity,
+            // Replace unprintable characters. The parser can produce them by decoding an entity,
             // such as `&#27;` for Escape.
             Event::Text(text) => shown.push(printable_text(&text)),
             Event::Start(Tag::CodeBlock(_)) => {
@@ -422,7 +421,7 @@ impl ParagraphBuilder {
         let Some(last) = self.spans.last_mut() else {
             return;
         };
-        // Remove the newline with which a block of code ends.
+        // Remove a code block's trailing newline.
         last.text.truncate(last.text.trim_end_matches('\n').len());
         let spans = std::mem::take(&mut self.spans);
         let marker = self.markers.concat();

@@ -15,9 +15,9 @@ use crate::engine::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::engine::sim::{ActionKind, PlotQuantity, Predicate};
 use crate::engine::syntax::{TimedLine, is_unprintable, quote_user_input, unknown_name_message};
 
-/// The maximum length of a text, in characters. This is about twice what an 80x24 screen holds. The
-/// limit must stay low, because the memory needed to draw deeply nested lists grows with the square
-/// of their length.
+/// The maximum number of characters in one text field. This is about twice what an 80x24 screen
+/// holds. The limit must stay low, because the memory needed to draw deeply nested lists grows with
+/// the square of their length.
 pub(crate) const MAX_TEXT_CHARS: usize = 4_000;
 
 /// One page of a lesson.
@@ -64,9 +64,9 @@ pub struct Page {
     /// away the answer to a question.
     #[serde(default)]
     pub hides_last_step: bool,
-    /// Whether a question shows the marks that are normally hidden because they could give its
-    /// answer away. These marks say what is chosen, which leader is outdated, which replies are
-    /// rejections, and which side of a partition has a quorum.
+    /// Whether to keep the cluster's marks during a question. They are normally hidden, because
+    /// they could give the answer away. The marks say what is chosen, which leader is outdated,
+    /// which replies are rejections, and which side of a partition has a quorum.
     #[serde(default)]
     pub keeps_marks: bool,
 
@@ -326,8 +326,9 @@ pub struct ChoiceSpec {
 pub struct TaskSpec {
     /// The state that the student must reach.
     pub goal: Predicate,
-    /// The condition that ends a task whose `goal` is deliberately impossible, or `None` for an
-    /// ordinary task. Validating the lesson proves, by search, that such a goal is unreachable.
+    /// If `goal` is deliberately impossible, the condition that ends the task instead. This is
+    /// `None` for an ordinary task. When the lesson is validated, a search proves that the
+    /// impossible goal is unreachable.
     #[serde(rename = "ends")]
     pub ends_instead_when: Option<Predicate>,
     /// The kinds of action that the student may use; by default, only `deliver`.
@@ -346,8 +347,8 @@ pub struct TaskSpec {
     pub solution: Vec<LessonText>,
     /// The text shown once the task is solved.
     pub after: Option<MarkdownText>,
-    /// Whether the page ends with a replay: the first step at which an injected bug broke a rule of
-    /// Paxos is taken again, without the bug.
+    /// Whether the page ends with a replay. The replay goes back to the first step at which an
+    /// injected bug broke a rule of Paxos, and takes that step again without the bug.
     #[serde(default)]
     pub replay_without_bug: bool,
 }

@@ -1,5 +1,5 @@
 //! Examines the string literals in the source text of a lesson file, to find mistakes and to locate
-//! errors within a text.
+//! errors within a string.
 //!
 //! RON has two kinds of string literal. In an *ordinary* string, `"…"`, a backslash starts an
 //! escape sequence. A *raw* string, `r#"…"#`, keeps backslashes and quotation marks as they are.
@@ -41,8 +41,9 @@ impl StringLiteral<'_> {
     }
 }
 
-/// Returns the first mistake in the string literals of `source`. This finds mistakes that the RON
-/// parser would accept. `file` is the name to use in the error.
+/// Checks the string literals of `source`, and returns the first mistake. These mistakes can be
+/// valid RON, such as `\neq` in an ordinary string, so the parser alone would miss them. `file` is
+/// the name to use in the error.
 pub(super) fn first_string_mistake(file: &str, source: &str) -> Option<FileError> {
     let source = source.trim_start_matches('\u{feff}');
     let (offset, message) =
@@ -50,8 +51,9 @@ pub(super) fn first_string_mistake(file: &str, source: &str) -> Option<FileError
     Some(FileError::new(file, Some(TextPosition::from_byte_offset(source, offset)), message))
 }
 
-/// A place in a text, identified by the word that starts there. Unlike an offset, the word can be
-/// found again in the file, where the text is indented and may contain escape sequences.
+/// A place in a parsed string, identified by the word that starts there. A byte offset would not
+/// carry over to the file, where the string is indented and may contain escape sequences. The word,
+/// however, can be found again.
 pub(crate) struct PlaceInText {
     word: String,
     /// How often `word` occurs earlier in the text.
@@ -100,7 +102,7 @@ fn string_literals(source: &str, mut cursor: usize) -> impl Iterator<Item = Stri
     })
 }
 
-/// Returns the byte offset of the first quotation mark from `cursor` on that is not in a comment.
+/// Returns the byte offset of the first quotation mark at or after `cursor`, skipping comments.
 fn next_quote_outside_comments(source: &str, mut cursor: usize) -> Option<usize> {
     // Block comments can be nested.
     let mut depth = 0;
