@@ -72,8 +72,8 @@ pub fn is_rendered_image(text: &str) -> bool {
     text.starts_with("<svg ") && text.contains(FONT_GROUP_START_TAG)
 }
 
-/// Returns the CSS that shows `count` screens in turn, the last one for twice as long. A viewer
-/// that does not animate shows only the last one.
+/// Returns the CSS that shows `count` screens in turn. The last screen stays for twice as long as
+/// the others. A viewer that doesn't support animations shows only the last screen.
 fn animation_css(count: usize) -> String {
     const SECONDS_PER_SCREEN: usize = 2;
     let total_seconds = SECONDS_PER_SCREEN * (count + 1);
@@ -241,7 +241,7 @@ fn arrow_element(arrow: Arrow, all: &[Arrow], theme: SvgTheme) -> String {
     )
 }
 
-/// Returns `true` if `arrow` starts where `other` does, and passes through its head.
+/// Returns `true` if `arrow` has the same tail as `other`, and passes through the head of `other`.
 fn covers(arrow: Arrow, other: Arrow) -> bool {
     let [(x, y), (other_x, other_y)] = [arrow, other].map(|Arrow { tail, head, .. }| {
         (i64::from(head.x) - i64::from(tail.x), i64::from(head.y) - i64::from(tail.y))

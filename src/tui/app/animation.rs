@@ -17,15 +17,15 @@ use crate::tui::scene::{
 /// The time that an acceptor's reply takes to travel across the screen to its leader.
 const REPLY_ARRIVAL_TIME: Duration = Duration::from_millis(240);
 
-/// The time that any other message takes to arrive. It is shorter, because such a message is
-/// already drawn next to its receiver.
+/// The time that any other message takes to arrive. This is shorter than for a reply, because these
+/// messages are already drawn next to their receivers.
 const ARRIVAL_TIME: Duration = Duration::from_millis(120);
 
 /// The time that new messages take to move from their sender to the place where they wait.
 const DEPARTURE_TIME: Duration = Duration::from_millis(280);
 
-/// The shortest interval at which steps are animated. Steps that come faster, as they do while a
-/// key is held down, are shown at once.
+/// The shortest interval at which steps are animated. Faster steps, such as those from a held-down
+/// key, are shown without animation.
 const MIN_STEP_INTERVAL: Duration = Duration::from_millis(150);
 
 /// Decides which steps are animated, and how far their messages have moved. It never changes a run.
@@ -64,8 +64,9 @@ impl Animator {
         };
     }
 
-    /// Returns the scene input to draw instead of `after` while the last step's message is still
-    /// traveling. It shows the state before that step. Returns `None` at any other time.
+    /// While the last step's message is still traveling, returns a scene input that shows the state
+    /// before that step. The caller draws that input instead of `after`. Returns `None` at any
+    /// other time.
     pub(super) fn scene_input_before_arrival<'a>(
         &'a self,
         after: &SceneInput<'a>,
@@ -89,7 +90,8 @@ impl Animator {
         })
     }
 
-    /// Returns the motion of the messages that the last step sent, once they have started to leave.
+    /// Returns the motion of the messages that the last step sent. Returns `None` until they start
+    /// to leave their sender.
     pub(super) fn leaving_motion(&self) -> Option<Motion<'static>> {
         let elapsed = self.now.checked_sub(self.animation.as_ref()?.arrival)?;
         let progress = elapsed.div_duration_f32(DEPARTURE_TIME);

@@ -1,7 +1,7 @@
 //! The [`App`], which turns each input into an [`AppCommand`] and runs it in `App::update`.
 //!
-//! The app consists mainly of a stack of [sessions](Session), the open [overlay](Overlay), if there
-//! is one, and the [notice](super::notice) about the last input.
+//! The app's main parts are a stack of [sessions](Session), an optional [overlay](Overlay), and the
+//! [notice](super::notice) about the last input.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -135,8 +135,9 @@ impl App {
         let is_typing_target = matches!((overlay, key), (Overlay::TargetPrompt(_), Key::Char(_)));
         let result = self.overlays.handle_key(key);
         if is_typing_target && !matches!(result, Ok(None)) {
-            // The prompt accepts or refuses a target such as `A1` without waiting for Enter. Ignore
-            // an Enter that the user presses out of habit, because it would take a step.
+            // The prompt accepts or refuses a target such as `A1` without waiting for Enter. The
+            // user may still press Enter out of habit. Ignore that key, because it would take a
+            // step.
             self.typo_guard = TypoGuard::AgainstEnter;
         }
         result
@@ -165,9 +166,9 @@ impl App {
 
     /// Returns `true` if a click on `target` is ignored.
     ///
-    /// A click on a node's box on a lesson's page is ignored, because it would open the State tab
-    /// and confront a beginner with the invariants. The click does count if a prompt is asking for
-    /// a node, or if the user has already opened that tab.
+    /// In a lesson, a click on a node's box is normally ignored. It would open the State tab, whose
+    /// invariants could confuse a beginner. The click does work if a prompt is asking for a node,
+    /// or if the user has already opened that tab.
     pub fn ignores_click_on(&self, target: &ClickTarget) -> bool {
         let asks_for_node = match self.overlay() {
             Some(Overlay::TargetPrompt(prompt)) => !prompt.nodes().is_empty(),
@@ -200,8 +201,8 @@ impl App {
     /// Handles a turn of the mouse wheel. `arrow` is [`Key::Up`] or [`Key::Down`], depending on the
     /// direction.
     ///
-    /// The wheel scrolls a list, a notice or an open panel. Unlike the arrow keys, it doesn't
-    /// select an answer or a message, because people often turn it out of habit.
+    /// The wheel scrolls a list, a notice or an open panel. People often turn the wheel out of
+    /// habit, so unlike the arrow keys, it doesn't select an answer or a message.
     #[must_use]
     pub fn handle_wheel(&mut self, arrow: Key) -> Vec<Effect> {
         let shows_list = match self.overlay() {
@@ -221,8 +222,8 @@ impl App {
         Vec::new()
     }
 
-    /// Inserts pasted text into the active input field. If there is no such field, first opens the
-    /// command line, or the FAQ if the text begins with `/`.
+    /// Inserts pasted text into the active input field. If no field is active, the text goes into
+    /// the command line, or into the FAQ if it begins with `/`.
     #[must_use]
     pub fn paste(&mut self, text: &str) -> Vec<Effect> {
         if self.overlay().and_then(Overlay::text_input).is_some() {
@@ -243,8 +244,8 @@ impl App {
         })
     }
 
-    /// Records that the user has finished typing a target such as `A1`. Otherwise, the next key
-    /// might be taken for the rest of that target and ignored.
+    /// Records that the user has finished typing a target such as `A1`. Without this call, the next
+    /// key might be mistaken for part of that target and ignored.
     pub const fn finish_typing_target(&mut self) {
         self.typo_guard = TypoGuard::Off;
     }
@@ -447,8 +448,8 @@ impl App {
     }
 
     fn toggle_timed_mode(&mut self) -> UpdateResult {
-        // If the lesson's page has only one leader, add a second one now, because a leader can't be
-        // added once the run is timed.
+        // A leader can't be added once the run is timed. So if the lesson's page has only one
+        // leader, add a second one now.
         let follow_up = self.workspace.change_run_with_rival(autoplay::toggle_timed_mode)?;
         if self.is_timed() {
             self.panel.select_tab(PanelTab::Costs);
@@ -529,8 +530,8 @@ impl App {
     #[must_use]
     pub fn open_timed_sandbox(&mut self) -> Vec<Effect> {
         self.handle_input(|app| {
-            // Turn timed mode on before opening the sandbox, so that this doesn't count as a change
-            // that needs to be saved.
+            // Turn timed mode on before opening the sandbox. Turning it on afterwards would count
+            // as a change, and the sandbox would be saved.
             let mut sandbox = Session::default_sandbox();
             let follow_up = sandbox.change_free_play(autoplay::toggle_timed_mode)?;
             app.close_all_and_open(sandbox);
@@ -539,7 +540,8 @@ impl App {
         })
     }
 
-    /// Opens `text`, the saved run `file_stem`, in response to [`Effect::OpenSavedRun`].
+    /// Opens the saved run `file_stem` in response to [`Effect::OpenSavedRun`]. `text` is the
+    /// contents of its file.
     ///
     /// `has_exclusive_access` means that no other window can write the file. If it is `false`, or
     /// if only part of the run can be loaded, changes are saved to a copy.
@@ -637,8 +639,8 @@ impl App {
         self.take_effects_to_save_now()
     }
 
-    /// Stops saving to the file `file_stem`, because another window has written to it. If that run
-    /// is open in this window, its changes are saved to a new file from now on.
+    /// Stops saving to the file `file_stem`. Call this when another window has written to that
+    /// file. If the run is open in this window, its changes are saved to a new file from now on.
     pub fn stop_saving_to_run_file(&mut self, file_stem: &str) {
         self.workspace.stop_saving_to_run_file(file_stem);
     }
@@ -691,8 +693,8 @@ impl App {
         self.workspace.forget_run(file_stem);
     }
 
-    /// Records `data`, which another window has saved. If `data` is progress in the open lesson, it
-    /// replaces this window's progress, so the caller must have merged the two.
+    /// Records `data`, which another window has saved. Progress in the open lesson replaces this
+    /// window's progress, so the caller must first merge this window's progress into `data`.
     pub fn receive_other_windows_data(&mut self, data: &SaveData) {
         self.workspace.receive_other_windows_data(data);
     }
@@ -709,7 +711,8 @@ impl App {
         true
     }
 
-    /// Sets [`Self::save_error`] without a notice, for a caller that tells the user by other means.
+    /// Sets [`Self::save_error`] without showing a notice. Use this if the front end reports the
+    /// error itself.
     pub fn set_save_error(&mut self, error: Option<String>) {
         self.save_status.update_error(error);
     }
@@ -734,7 +737,8 @@ impl App {
         self.is_ascii = is_ascii;
     }
 
-    /// Sets the input device, which decides whether texts name keys or a phone's buttons.
+    /// Sets the input device. It determines whether on-screen text refers to keys or to a phone's
+    /// buttons.
     pub const fn set_input_device(&mut self, device: InputDevice) {
         self.input_device = device;
     }
@@ -758,7 +762,8 @@ impl App {
         &self.settings
     }
 
-    /// Returns the input device, which decides whether texts name keys or a phone's buttons.
+    /// Returns the input device. It determines whether on-screen text refers to keys or to a
+    /// phone's buttons.
     pub const fn input_device(&self) -> InputDevice {
         self.input_device
     }
@@ -796,8 +801,8 @@ impl App {
         self.session()?.guide().map(text_panel)
     }
 
-    /// Returns the texts that the lesson's page can show below its current picture, each with its
-    /// vote grid. The layout uses them to leave room for the tallest one.
+    /// Returns every text panel that the lesson's page can show below its current picture, each
+    /// with its vote grid. The layout leaves room for the tallest panel.
     pub fn page_texts(&self) -> Vec<(TextPanel, Option<VoteGrid>)> {
         let guide = self.session().and_then(Session::guide);
         guide.map(page_texts).unwrap_or_default()
@@ -809,7 +814,7 @@ impl App {
     }
 
     /// Returns the vote grid of the [notice](Self::notice), if it has one. The grid shows the votes
-    /// that a `reach` question asked about, and that the model checker has found to be impossible.
+    /// in a `reach` question that the model checker has answered with "No".
     pub const fn unreachable_votes(&self) -> Option<&VoteGrid> {
         self.notice.unreachable_votes()
     }
@@ -834,8 +839,8 @@ impl App {
         self.is_screen_blanked
     }
 
-    /// Returns the scene of the current run, including a prompt's selection and the animation of
-    /// the messages that the last step sent.
+    /// Returns the current run's scene. It includes a prompt's selection, and the animation of any
+    /// messages that were just sent.
     pub fn scene(&self) -> Option<Scene<'_>> {
         Some(Scene::of(&self.scene_input()?))
     }
@@ -875,7 +880,7 @@ impl App {
         lines
     }
 
-    /// Returns the status lines of `scene` alone, without those of an overlay or a notice.
+    /// Returns only the status lines that come from `scene`, not from an overlay or a notice.
     pub fn narration_of(&self, scene: &Scene<'_>) -> Vec<StatusLine> {
         let lines = scene.narration.iter();
         lines
@@ -883,8 +888,8 @@ impl App {
             .collect()
     }
 
-    /// Returns `keys`, such as `↑↓`, in the form in which they are drawn. In ASCII, the arrows are
-    /// spelled out as words, because `<`, `>` and `v` would be mistaken for other keys.
+    /// Returns the display text for `keys`, such as `↑↓`. In ASCII mode, the arrows are spelled out
+    /// as words, because `<`, `>` and `v` would be mistaken for other keys.
     pub fn spell_keys(&self, keys: &str) -> String {
         const WORDS: [(&str, &str); 6] = [
             ("↑↓", "Up/Down"),
@@ -933,8 +938,8 @@ impl App {
         }
     }
 
-    /// Returns `true` if the screen is changing without input, so that [`Self::tick`] must be
-    /// called for every redraw.
+    /// Returns `true` if the screen is changing without input. The caller must then call
+    /// [`Self::tick`] for every redraw.
     pub fn needs_frequent_ticks(&self) -> bool {
         self.is_playing_or_searching() || self.animator.is_running()
     }

@@ -1,8 +1,8 @@
 //! Decides whether an app command can be used now. The command must apply to the current screen and
 //! have something to act on. It also must not give away the answer to a lesson's question or task.
 //!
-//! On a lesson's page, a command that changes the run opens an [experiment](Session), so some
-//! checks look at the state that this experiment would have.
+//! On a lesson's page, changing the run opens an [experiment](Session). Some checks therefore look
+//! at the experiment that would open, instead of at the page.
 
 use super::input::targeted_commands::{PREEMPT, leader_on, plan_duel_toggle, plan_rival_commands};
 use super::input::{
@@ -30,9 +30,9 @@ pub(super) fn check_available(
         }
         (_, Err(_)) if works_on_home_screen(command) => Ok(()),
         (_, Err(no_run)) => Err(no_run),
-        // An open task refuses these commands here. A command with a prompt is different: its
-        // prompt opens and shows the refusal. If `d` were refused here, the `2` of `d 2` would
-        // deliver message 2.
+        // During a task, refuse these commands right away. A command that has a prompt is not
+        // refused here: its prompt opens and shows the refusal. Otherwise, `d 2` would fail to open
+        // the prompt, and its `2` would deliver message 2.
         (
             AppCommand::ReplayWithoutBug | AppCommand::ToggleDuel | AppCommand::StartRivalCommands,
             Ok(session),
@@ -165,8 +165,8 @@ fn check_preconditions(command: &AppCommand, input: &SceneInput<'_>) -> Result<(
     }
 }
 
-/// Checks that some leader has a rival that can preempt it. A cluster with only one leader passes
-/// the check, because on a lesson's page a second leader is added when it is needed.
+/// Checks that some leader has a rival that can preempt it. A single-leader cluster also passes,
+/// because a lesson's page gets a second leader when one is needed.
 fn check_some_leader_has_rival(world: &World) -> Result<(), InputError> {
     let cluster = world.cluster();
     let targets = PREEMPT.eligible_nodes(world).into_iter().flat_map(leader_on);
@@ -196,8 +196,8 @@ fn check_deviates_after_correct_start(run: &RunTree) -> Result<(), InputError> {
     Ok(())
 }
 
-/// Returns the bug or the unsafe quorums to show a counterexample for. Fails if the run has
-/// neither, or if the counterexample could give away an answer or a hidden bug.
+/// Returns the unsafe setting whose counterexample should open. Fails if the run has neither a bug
+/// nor unsafe quorums, or if the counterexample could give away an answer or a hidden bug.
 pub(super) fn unsafe_setting_to_demonstrate(
     workspace: &Workspace,
 ) -> Result<UnsafeSetting, InputError> {
@@ -224,8 +224,7 @@ pub(super) fn counterexample_to_suggest(workspace: &Workspace) -> Option<UnsafeS
 /// Returns the initial values of the options menu. In a lesson, changing an option opens an
 /// experiment, so the values are those that the experiment would start with.
 ///
-/// `shows_outcome` is the current value of the option that makes the "Next:" line say what the next
-/// step will lead to.
+/// `shows_outcome` is the current value of [`OptionsMenuValues::shows_outcome`].
 pub(super) fn current_options(
     workspace: &Workspace,
     shows_outcome: bool,

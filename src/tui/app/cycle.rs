@@ -18,7 +18,7 @@ impl CycleDirection {
         }
     }
 
-    /// Like [`Self::neighbor_index`], but enters the list at one end if nothing is selected.
+    /// Like [`Self::neighbor_index`], but starts at the first or last item if nothing is selected.
     /// Returns `None` if the list is empty.
     pub(super) fn next_selection(self, selected: Option<usize>, len: usize) -> Option<usize> {
         let last = len.checked_sub(1)?;

@@ -7,8 +7,8 @@ use super::library::SaveData;
 
 /// A side effect for the caller to perform, because it needs the file system or the terminal.
 ///
-/// The caller reports the result of deleting a run or writing a file as an [`EffectOutcome`]. It
-/// does the same if a request to quit fails.
+/// The caller reports an [`EffectOutcome`] after deleting a run, after writing a file, and when a
+/// request to quit fails.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
     /// Write this run or lesson progress to its file in the background. If that fails, the caller
@@ -43,7 +43,7 @@ pub enum Effect {
     /// Exit the program if all work can be saved. Otherwise, report
     /// [`EffectOutcome::QuitWouldLoseWork`].
     RequestQuit,
-    /// Redraw the screen even though there was no input. The front end creates this, not the app.
+    /// Redraw the screen even though there was no input. Only the front end creates this effect.
     Redraw,
     /// Redraw every cell, not only those that changed.
     RepaintAll,

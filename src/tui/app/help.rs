@@ -1,4 +1,5 @@
-//! The pages of the help, and the texts of its legend and glossary, which the FAQ also searches.
+//! The help pages, and the contents of the legend and the glossary. The FAQ searches those contents
+//! too.
 
 use strum::VariantArray;
 

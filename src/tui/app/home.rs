@@ -155,8 +155,8 @@ impl Home {
         Ok(command)
     }
 
-    /// Selects the item that normally reopens `session`, which is being closed, so that Space can
-    /// undo an accidental `q`. If "Saved runs" is selected, it stays selected.
+    /// Called when `session` is about to close. Selects the item that normally reopens it, so that
+    /// Space can undo an accidental `q`. If "Saved runs" is selected, it stays selected.
     pub(super) fn select_item_to_reopen_session(&mut self, session: &Session) {
         if self.selected_item == HomeItem::SavedRuns {
             return;

@@ -60,11 +60,10 @@ impl SavedRun {
         }
     }
 
-    /// Returns the run's text in a list: its title, followed by a summary of its last step.
+    /// Returns the run's label for a list: its title, followed by a summary of its last step.
     ///
     /// A run without a title of its own is described by its last step and the size of its cluster.
-    /// The size comes last, where a narrow list may cut it off, because it is the same for most
-    /// runs.
+    /// Most runs have the same size, so the size comes last, where a narrow list may cut it off.
     pub(super) fn label(&self) -> String {
         let acceptors = format_count(self.cluster.acceptors, "acceptor", "acceptors");
         let leaders = format_count(self.cluster.leaders, "leader", "leaders");
@@ -196,8 +195,8 @@ impl ContentLibrary {
         self.lesson_progress.iter().find(|progress| progress.lesson == lesson.id)
     }
 
-    /// Returns a short text about the user's progress in `lesson`. If they have never opened the
-    /// lesson, the text gives its length instead.
+    /// Returns a short summary of the user's progress in `lesson`. If they have never opened it,
+    /// returns the lesson's length instead.
     pub fn lesson_status(&self, lesson: &Lesson) -> String {
         match self.lesson_progress(lesson) {
             Some(progress) => progress.status(lesson),
@@ -209,8 +208,8 @@ impl ContentLibrary {
     /// Returns the 1-based page at which `lesson` resumes.
     ///
     /// Returns `None` if the lesson was never opened. Also returns `None` if the user stopped on
-    /// the last page after completing the lesson or only clicking through it. A lecture, however,
-    /// resumes even on its last page.
+    /// the last page, and has either completed the lesson or only clicked through it. A lecture,
+    /// however, resumes even on its last page.
     pub fn resume_page_number(&self, lesson: &Lesson) -> Option<usize> {
         let progress = self.lesson_progress(lesson)?;
         let index = progress.page_index_in(lesson);
@@ -244,8 +243,9 @@ impl ContentLibrary {
         lessons.into_iter().find(|lesson| !is_done(lesson)).unwrap_or_else(|| self.slides())
     }
 
-    /// Returns the title of the suggested lesson, followed by the page at which it resumes. If it
-    /// doesn't resume, its [status](Self::lesson_status) follows instead.
+    /// Returns the title of the suggested lesson, followed by the page at which it resumes. If
+    /// there is no page to resume at, the title is followed by the lesson's
+    /// [status](Self::lesson_status).
     pub(super) fn describe_suggested_lesson(&self) -> String {
         let lesson = self.suggested_lesson();
         let place = match self.resume_page_number(lesson) {
@@ -283,9 +283,9 @@ impl ContentLibrary {
         }
     }
 
-    /// Updates the library with `data`. Runs are sorted by the save time that is recorded inside
-    /// their files, because copying a file doesn't change that time. Lesson progress moves to the
-    /// front of its list.
+    /// Updates the library with `data`. Runs are sorted by the save time stored inside each file,
+    /// so copying the files doesn't change their order. Lesson progress moves to the front of its
+    /// list.
     pub fn update_from_saved_data(&mut self, data: &SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {

@@ -16,8 +16,8 @@
 //! | `overlay` | The menus and prompts, of which at most one is open |
 //! | `key_bar` | The keys that a session offers in the bottom row |
 //!
-//! A type that owns state has private fields, and all its methods in one file. Code that needs no
-//! access to those fields is a plain function.
+//! A type that owns state keeps its fields private and all its methods in one file. Code that needs
+//! no access to those fields is a plain function.
 
 mod animation;
 mod app;

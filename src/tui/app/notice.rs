@@ -1,5 +1,5 @@
-//! A *notice* is a short text that gives the user feedback, such as the reason why a key was
-//! refused, the name of a file that was written, or the model checker's answer.
+//! A *notice* is a short piece of feedback for the user. For example, it may say why a key was
+//! refused, which file was written, or what the model checker found.
 //!
 //! There is at most one notice at a time, and it stays on screen until the next key press or click.
 //! If it doesn't fit, ↑ and ↓ scroll it instead of clearing it.

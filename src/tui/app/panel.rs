@@ -26,11 +26,12 @@ pub enum PanelTab {
 /// The requested size of the panel.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum PanelSize {
-    /// Shown only in free play that is laid out like the sandbox, and only if the drawing of the
-    /// cluster leaves enough space.
+    /// Shown if the screen has room beside or below the cluster. This applies only to the sandbox
+    /// and to experiments that use its layout. Elsewhere the panel is hidden.
     #[default]
     Automatic,
-    /// Shown even if the processes then have to be listed in tables instead of drawn as boxes.
+    /// Always shown. If that leaves too little room for the processes' boxes, the processes are
+    /// listed in tables.
     Open,
     /// Shown instead of the cluster.
     Maximized,

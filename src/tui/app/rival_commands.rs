@@ -25,7 +25,7 @@ pub(crate) struct RivalCommands {
     /// The two leaders. The first is the active leader, whose command gets a single vote, and the
     /// second is the rival.
     pub(crate) contenders: [Contender; 2],
-    /// The steps of the takeover. Those that give the leaders their commands are applied right
+    /// The steps of the takeover. The setup, which gives each leader its command, is applied right
     /// away. The user then steps through the single vote and the rival's phase 1.
     pub(crate) plan: Plan,
 }
@@ -89,9 +89,9 @@ impl RivalCommands {
         let (run, contenders) = after_proposals.ok_or(RivalCommandsError::NoProposals)?;
         let mut plan = Plan::immediate(run.actions().split_off(start.step_number() as usize));
 
-        // Queue the vote, but leave the voter's p2b in flight. The rival must learn of the vote,
-        // and `plan_preemption` delivers the rival's p1a first to the acceptors that the old leader
-        // is still waiting for.
+        // Queue the vote, but leave the voter's p2b in flight. The old leader is then still waiting
+        // for the voter, and `plan_preemption` delivers the rival's p1a to such acceptors first. As
+        // a result, the rival learns of the vote.
         let mut world = run.world().clone();
         let p2a =
             world.network().find_on_link(leader, voter, |message| message.slot() == Some(slot));

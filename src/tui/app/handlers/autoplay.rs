@@ -17,8 +17,8 @@ pub(crate) fn toggle(workspace: &mut Workspace) -> Result<(), InputError> {
     Ok(())
 }
 
-/// Changes the speed of autoplay. The header shows the speed only while the run plays, so a paused
-/// run gets a notice instead.
+/// Changes the speed of autoplay. If the run is paused, returns a notice with the new speed,
+/// because the header shows the speed only during autoplay.
 pub(crate) fn change_speed(session: &mut Session, direction: CycleDirection) -> FollowUp {
     session.change_speed(direction);
     let is_playing = session.free_play().is_some_and(FreePlay::is_playing);

@@ -1,5 +1,4 @@
-//! The app commands by which the user changes the course of a run: deliveries, faults and
-//! takeovers.
+//! The app commands that change the course of a run: deliveries, faults and takeovers.
 //!
 //! In a lesson, these commands act on an [experiment](crate::tui::app::Session) with a copy of the
 //! page's run. The exception is an open task, where a move either changes the page's own run or is
@@ -75,8 +74,8 @@ fn is_leader_crash(action: &Action) -> bool {
     matches!(*action, Action::Crash(machine) if leader_on(machine).is_ok())
 }
 
-/// Takes the first step by which a rival takes over from `leader`. Queues the remaining steps,
-/// except in timed mode, where the rival only starts an election and the clock does the rest.
+/// Lets a rival take over from `leader`. Takes the first step of the takeover, and queues the rest.
+/// In timed mode, only starts the rival's election, because the clock picks the steps that follow.
 pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> UpdateResult {
     let world = play.run().world();
     let steps = plan_preemption(world, leader)?;
@@ -94,8 +93,8 @@ pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> UpdateResult {
     Ok(FollowUp::Nothing)
 }
 
-/// Gives two leaders different commands for one slot, and queues the steps by which the second
-/// leader takes over. Returns a notice that says which leader has which command.
+/// Gives two leaders different commands for one slot, and queues the second leader's takeover.
+/// Returns a notice that says which leader has which command.
 pub(crate) fn start_rival_commands(play: &mut FreePlay) -> UpdateResult {
     let rivals = plan_rival_commands(play.run())?;
     play.pause();

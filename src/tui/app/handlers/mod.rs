@@ -1,4 +1,4 @@
-//! The functions that `App::update` calls for the app commands that take more than a line.
+//! Handlers for the app commands that need more than one line in `App::update`.
 //!
 //! A function that takes a `FreePlay` is normally called through `Workspace::change_run_or_fork`,
 //! so in a lesson it acts on a copy of the page's run.

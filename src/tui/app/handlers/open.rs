@@ -70,8 +70,8 @@ pub(crate) fn new_run(workspace: &mut Workspace) -> UpdateResult {
     Ok(FollowUp::Notice(notice))
 }
 
-/// Opens the stored run that shows how the current bug or unsafe quorums break Paxos. If that run
-/// is already on screen, starts it over.
+/// Opens the stored counterexample for the current bug or unsafe quorums. If that counterexample is
+/// already on screen, starts it over.
 pub(crate) fn counterexample(workspace: &mut Workspace) -> UpdateResult {
     let unsafe_setting = unsafe_setting_to_demonstrate(workspace)?;
     let counterexample = experiment::counterexample(unsafe_setting)?.into();
@@ -94,7 +94,8 @@ pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputE
     Ok(())
 }
 
-/// Returns the verdict of the model checker, and opens the run that it has found, if any.
+/// Returns the model checker's verdict as a notice. If the checker found a run, also opens that
+/// run.
 pub(crate) fn search_result(
     workspace: &mut Workspace,
     result: SearchResult,

@@ -13,8 +13,8 @@ pub(crate) fn request_write(workspace: &Workspace, name: &str, may_replace: bool
     Ok(FollowUp::Effect(Effect::WriteFile { path, contents: scenario.to_ron(), may_replace }))
 }
 
-/// Records that the run has been written to the file `path`. Adds a warning to `notice` if the user
-/// has undone a change, because a replay of the file leaves that change out.
+/// Records that the run has been written to the file `path`. If the user has undone a change, adds
+/// a warning to `notice` that a replay of the file will leave that change out.
 pub(crate) fn finish_write(workspace: &mut Workspace, path: &str, notice: &str) -> UpdateResult {
     let session = workspace.session_mut()?;
     if session.free_play().is_some() {

@@ -28,7 +28,7 @@ pub enum AppCommand {
     /// Go to the lesson's page with this 1-based number.
     GoToPage(usize),
 
-    /// Apply these actions at once, to be undone together.
+    /// Apply these actions at once. One undo reverts them all.
     Apply(Vec<Action>),
     /// Let a rival take over from this leader, one step at a time.
     Preempt(LeaderId),
@@ -40,13 +40,14 @@ pub enum AppCommand {
     Isolate(BTreeSet<Machine>),
     /// Deliver this message.
     Deliver(Envelope),
-    /// Open a copy of the lesson's run in which each message shows the digit key that delivers it.
+    /// Open a copy of the lesson's run, and label each message with its digit key.
     ShowDigits,
     /// Restore all links, and make slow nodes fast again.
     Heal,
     /// Apply the settings of the options menu.
     ApplyOptions(Box<OptionsMenuValues>),
-    /// Replace the caption, the user's own text about the current step. An empty text removes it.
+    /// Replace the caption, which is the user's own note on the current step. An empty string
+    /// removes the caption.
     SetCaption(String),
     /// Name the run, and write it to a file of that name.
     SaveAs {
@@ -101,7 +102,7 @@ pub enum AppCommand {
     Search(DescribedGoal),
     /// Replay the run with all bugs disabled, from the first step that a bug affected.
     ReplayWithoutBug,
-    /// Open the counterexample of the bug that was switched on last. If no bug is on, open the
+    /// Open the counterexample for the most recently enabled bug. If no bug is on, open the
     /// counterexample for unsafe quorums.
     Counterexample,
 
@@ -198,7 +199,7 @@ pub enum Menu {
     Save,
 }
 
-/// An app command that first asks for its target, as "crash" asks for a node.
+/// An app command that first asks for its target. For example, "crash" asks for a node.
 #[derive(Debug)]
 pub struct TargetedCommand {
     pub(crate) key: char,
@@ -230,7 +231,7 @@ pub(crate) enum Targets {
 
 #[derive(Debug)]
 pub(crate) struct NodeTargets {
-    /// Whether picking a process also picks the processes that share its server, as for a crash.
+    /// Whether the command applies to every process on the target's server, as a crash does.
     pub(crate) affects_whole_server: bool,
     pub(crate) is_eligible: fn(&World, Machine) -> bool,
     pub(crate) error_if_none: &'static str,

@@ -168,8 +168,8 @@ pub(crate) enum InputError {
 }
 
 impl InputError {
-    /// Returns the error for a key that needs a message when no message is on screen. The error
-    /// says whether `world` has no messages in flight or they are only hidden.
+    /// Returns the error to show when a key needs a message but none is on screen. The error
+    /// distinguishes hidden messages from an empty network.
     pub(crate) fn no_message_on_screen(world: &World) -> Self {
         match world.network().all_copies().next() {
             Some(_) => Self::MessagesAreHidden,

@@ -136,8 +136,8 @@ impl FromStr for Key {
 pub enum KeyScope {
     /// Directly, without opening a menu first.
     Screen,
-    /// Only in the fault menu, so that nobody hits it by accident. The exception is a lesson's task
-    /// that allows the fault: there the key works directly.
+    /// Only in the fault menu, so that nobody causes the fault by accident. If a lesson's task
+    /// allows the fault, the key also works directly.
     FaultMenu,
 }
 

@@ -46,9 +46,9 @@ pub static BINDINGS: LazyLock<Vec<KeyBinding>> = LazyLock::new(|| {
         .collect()
 });
 
-/// Returns the rows of the help. Each row has the text for its keys, and the binding that describes
-/// them. For example, the text is `+ =` for two keys that share a description, and `f w` for a key
-/// that works only in the fault menu.
+/// Returns the rows of the help. Each row consists of the keys to display, and the binding that
+/// holds their description. For example, two keys with one description are displayed as `+ =`, and
+/// a key in the fault menu is displayed as `f w`.
 pub fn key_help_rows() -> impl Iterator<Item = (String, &'static KeyBinding)> {
     BINDINGS.chunk_by(|_, next| next.help.is_empty()).map(|rows| {
         let keys = match (rows, rows[0].scope) {
@@ -202,8 +202,8 @@ impl KeyHint {
         Self { label: label.into(), ..Self::new(command) }
     }
 
-    /// Creates a hint for a key that runs `command` only within one menu, and is not bound to it in
-    /// the binding table.
+    /// Creates a hint for a menu's own shortcut. `key` runs `command` only in that menu, so the
+    /// pair is not in the binding table.
     pub(crate) fn shortcut(key: Key, label: &str, command: AppCommand) -> Self {
         Self {
             command,
@@ -246,7 +246,7 @@ impl KeyHint {
     }
 }
 
-/// The kind of device that the user gives input with.
+/// The kind of input device.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum InputDevice {
     /// A keyboard, or a screen on which the key bar can be clicked.

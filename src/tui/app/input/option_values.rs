@@ -21,8 +21,8 @@ pub struct OptionsMenuValues {
 }
 
 impl OptionsMenuValues {
-    /// Returns a copy of these values with the changes that they imply, such as the standby
-    /// acceptors that a reconfiguration needs.
+    /// Returns a copy of these values with all implied changes applied. For example, choosing a
+    /// reconfiguration may imply adding standby acceptors.
     ///
     /// The menu doesn't store these implied changes in its draft. They therefore disappear as soon
     /// as the user reverts the option that caused them.
@@ -40,8 +40,8 @@ impl OptionsMenuValues {
         };
         values.cluster.standby = values.cluster.standby.max(needed_standby);
         let (count, majority) = (u32::from(acceptors), u32::from(acceptors / 2 + 1));
-        // Reset a quorum size to `None`, which means a majority, if it equals a majority or exceeds
-        // the number of acceptors.
+        // Reset a quorum size to `None`, which means a majority, if the size is exactly a majority
+        // or exceeds the number of acceptors.
         for size in [&mut values.protocol.phase1_quorum, &mut values.protocol.phase2_quorum] {
             size.take_if(|size| *size > count || *size == majority);
         }

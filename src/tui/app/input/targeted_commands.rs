@@ -1,5 +1,6 @@
 //! The table of [`TargetedCommand`]s, which ask for a node or a message: crash, drop, elect and so
-//! on. Their key bindings, prompts and rows in the fault menu and the help are all made from it.
+//! on. Their key bindings, prompts and rows in the fault menu and the help are all generated from
+//! this table.
 //!
 //! The functions after the table work out the actions for those commands, and for a *duel*, in
 //! which two leaders keep preempting each other.
@@ -266,8 +267,8 @@ impl TargetedCommand {
         nodes.sort_by_key(|&node| {
             let rank = active_or_scouting_leader(world, node)
                 .map(|leader| (leader.active, leader.ballot_num));
-            // For an election, list the leaders that are already active or in phase 1 last, because
-            // an election is more interesting for any other leader.
+            // A leader that is already active or in phase 1 has little need for an election, so
+            // `ELECT` lists those leaders last.
             let needs_no_election = *self == ELECT && rank.is_some();
             (needs_no_election, Reverse(rank), is_client(node), leader_on(node).is_err())
         });
@@ -297,9 +298,9 @@ pub(crate) fn is_duel_on(run: &RunTree) -> bool {
 
 /// Plans the steps that start a duel, or that end the duel if one is in progress.
 ///
-/// Once two leaders have a command to propose, the duel continues by itself, because the default
-/// schedule delivers an election's messages before the other leader's p2a messages. A p2a may still
-/// get through if a leader is slow, or with the random delays of timed mode.
+/// Once two leaders have a command to propose, the duel continues by itself. The reason is that the
+/// default schedule delivers one leader's phase 1 messages before the other leader's p2a messages.
+/// A p2a may still get through if a leader is slow, or with the random delays of timed mode.
 pub(crate) fn plan_duel_toggle(run: &RunTree) -> Result<Plan, ImpossibleChange> {
     let (state, world) = (run.state(), run.world());
     if is_duel_on(run) {
@@ -324,13 +325,14 @@ pub(crate) fn plan_duel_toggle(run: &RunTree) -> Result<Plan, ImpossibleChange> 
     } else {
         actions.push(submit_new_command(world).ok_or(ImpossibleChange::CannotStartDuel)?);
     }
-    // Give `first` the lower ballot. Proposals reach `first` before `second`, so `first` sends the
-    // first p2a, and the acceptors must reject that message. The ballot must still be higher than
-    // all earlier ballots. Otherwise, `first` would be rejected, would retry, and would end up with
-    // a higher ballot than `second`.
+    // Proposals reach `first` before `second`, so `first` sends the earliest p2a. Give `first` the
+    // lower of the two ballots, so that the acceptors reject that p2a. Its ballot must still be
+    // higher than all earlier ballots. Otherwise, `first` would be preempted too early, and its
+    // retry would use a higher ballot than `second` has.
     let in_charge = world.current_leader().filter(|leader| leader.id == first);
     let seqnum = match in_charge {
-        // Reuse the round of `first`. `second` has the higher id, so its ballot is still higher.
+        // Let `second` use the same round number as `first`. Ties are broken by leader id, so
+        // `second` still gets the higher ballot.
         Some(leader) if !world.leader_state(second).has_scouted => leader.ballot_num.seqnum,
         Some(_) | None => first_unused_round(world),
     };
@@ -348,8 +350,8 @@ pub(crate) fn plan_duel_toggle(run: &RunTree) -> Result<Plan, ImpossibleChange> 
     Ok(plan)
 }
 
-/// Returns the lowest round (a ballot's `seqnum`) that is higher than the round of every election
-/// so far.
+/// Returns the round number (a ballot's `seqnum`) after the highest one used so far, or 0 if there
+/// has been no election.
 pub(crate) fn first_unused_round(world: &World) -> u32 {
     let leaders = world.leaders().iter().filter(|leader| leader.state.has_scouted);
     let promises = world.acceptors().iter().filter_map(|acceptor| acceptor.state.ballot_num);
@@ -357,7 +359,7 @@ pub(crate) fn first_unused_round(world: &World) -> u32 {
     highest.map_or(0, |ballot| ballot.seqnum.saturating_add(1))
 }
 
-/// Returns the deliveries of the p1a messages that `leader` has in flight after `actions`.
+/// Applies `actions` to `world`, and returns the actions that then deliver `leader`'s p1a messages.
 fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec<Action> {
     // Ignore errors here. The same action fails again when the plan is applied, and its error is
     // reported then.
@@ -375,8 +377,9 @@ fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec
     in_order_to_ask(&world, scout, receivers).map(p1a_to).map(Action::Deliver).collect()
 }
 
-/// Returns the first slot that has a proposal but no chosen command, together with that proposal.
-/// It considers only the proposals of `leaders` and of the replicas that can reach both leaders.
+/// Returns the first slot that has a proposal but no chosen command, together with that proposal. A
+/// proposal counts only if it is held by one of `leaders`, or by a replica that can reach them
+/// both.
 fn first_unchosen_proposal(state: &State, leaders: [LeaderId; 2]) -> Option<(Slot, CommandId)> {
     let world = &state.world;
     let of_leaders = leaders.map(|id| &world.leader_state(id).proposals);
@@ -447,8 +450,8 @@ fn action_to_also_cut(world: &World, links: Partition) -> Action {
     })
 }
 
-/// Returns the action by which a process on `machine` repeats its unanswered requests, or pings the
-/// leader that has preempted it.
+/// Returns an action that makes a process on `machine` resend its unanswered requests. For a
+/// preempted leader, the action is a ping to its rival.
 fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, ImpossibleChange> {
     let action_of = |process| {
         let is_waiting = match world.process(process)? {

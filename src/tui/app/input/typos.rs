@@ -83,9 +83,9 @@ pub(crate) fn explain_unbound_key(key: Key, has_run: bool) -> InputError {
     }
 }
 
-/// Checks that the key of `command` works outside the fault menu. A key that belongs to that menu,
-/// such as `w` (wipe a disk), works outside it only while the key bar shows that key. `key_bar`
-/// returns the key bar's current hints.
+/// Checks that the key of `command` works outside the fault menu. A fault menu key, such as `w`
+/// (wipe a disk), works directly only while the key bar shows it. `key_bar` returns the key bar's
+/// current hints.
 pub(crate) fn check_key_scope(
     command: &AppCommand,
     has_run: bool,

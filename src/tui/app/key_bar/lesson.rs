@@ -121,8 +121,8 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
         None if guide.mistake().is_some() => vec![step("undo the mistake").with_keys("Space/PgDn")],
         None => Vec::new(),
     };
-    // If there is already an entry, Page Down does what that entry says. Otherwise, Page Down shows
-    // a step of the solution.
+    // Page Down performs the action that was just added to `hints`. If none was added, Page Down
+    // shows a step of the solution.
     let page_down_reveals = hints.is_empty();
     if scene_input.next_message().is_none()
         && task.allows_kind(scene_input.run.get_or_replay(), ActionKind::Deliver)
@@ -154,7 +154,7 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     hints
 }
 
-/// Returns the keys of the actions that the open task allows now, other than deliveries.
+/// Returns a key for each kind of move that the open task currently allows, except deliveries.
 fn allowed_moves(scene_input: &SceneInput<'_>) -> impl Iterator<Item = KeyHint> {
     TARGETED_COMMANDS
         .iter()

@@ -27,8 +27,8 @@ pub(crate) fn session_key_hints(session: &Session, workspace: &Workspace) -> Vec
         Mode::FreePlay(play) => free_play_hints(play),
         Mode::Guided(guide) => lesson_hints(guide, input),
     };
-    // Offer `B` only if there is a counterexample to suggest. Look for one only if `B` is in the
-    // list, because on a page with a plot, looking would replay all of the plot's steps.
+    // Offer `B` only if there is a counterexample to suggest. Skip that check unless `B` is in the
+    // list: on a page with a plot, the check would replay all of the plot's steps.
     hints.retain(|hint| {
         hint.command != AppCommand::Counterexample || counterexample_to_suggest(workspace).is_some()
     });
@@ -45,7 +45,7 @@ pub(crate) fn session_key_hints(session: &Session, workspace: &Workspace) -> Vec
     hints
 }
 
-/// Returns the label of `q`, which says where closing the session on screen leads.
+/// Returns the label for `q`, which names the screen that the key returns to.
 fn quit_label(workspace: &Workspace) -> &'static str {
     let Some(below) = workspace.sessions().iter().nth_back(1) else {
         return "home";

@@ -14,14 +14,12 @@ use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 pub(crate) enum LinePurpose {
     /// Actions, separated by semicolons.
     Actions,
-    /// A command for a client to submit. The field is the suggested request, which Enter submits if
-    /// the line is empty.
+    /// A command for a client to submit. If the line is empty, Enter submits this suggested
+    /// request.
     Submit(ClientRequest),
-    /// A `reach` question for the model checker. The field is an example, which Enter submits if
-    /// the line is empty.
+    /// A `reach` question for the model checker. If the line is empty, Enter submits this example.
     Reach(String),
-    /// The caption of the current step. The field is the existing caption, which is the line's
-    /// initial text.
+    /// The caption of the current step. The line starts out with this existing caption.
     Caption(String),
     /// The name to save the run under.
     Save {
@@ -121,7 +119,7 @@ impl CommandLine {
         }
     }
 
-    /// Makes the line the newest entry of `history`, if it is a line of actions.
+    /// Makes the line the newest entry in `history`, if this prompt takes actions.
     pub(super) fn add_to_history(&self, history: &mut Vec<String>) {
         let line = self.input.text();
         if self.takes_actions() && !line.trim().is_empty() {

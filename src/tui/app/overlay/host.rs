@@ -14,13 +14,13 @@ use crate::tui::scene::Scene;
 #[derive(Default)]
 pub(crate) struct OverlayHost {
     open: Option<Overlay>,
-    /// The reason why the open task will refuse any choice in this overlay, or `None` if some
-    /// choice is allowed. The overlay opens despite the refusal, so that the `3` of `d 3` doesn't
-    /// deliver a message.
+    /// If the open task forbids every choice in this overlay, the explanation to show. The overlay
+    /// opens anyway, so that it consumes the next key. Otherwise, typing `d 3` would deliver
+    /// message 3.
     refusal: Option<String>,
     /// The lines entered on the command line, oldest first.
     command_history: Vec<String>,
-    /// The position in the list of saved runs at the time when the user last asked to delete a run.
+    /// Where the user was in the list of saved runs when they last asked to delete a run.
     position_in_saved_runs: PickerPosition,
 }
 
@@ -38,8 +38,7 @@ impl OverlayHost {
         self.refusal = None;
     }
 
-    /// Opens `overlay`, and shows `reason` to explain why the open task will refuse any choice in
-    /// it.
+    /// Opens `overlay` even though the open task forbids every choice in it, and shows `reason`.
     pub(crate) fn open_refused(&mut self, overlay: Overlay, reason: &InputError) {
         self.open(overlay);
         self.refusal = Some(reason.to_string());
@@ -51,8 +50,8 @@ impl OverlayHost {
     }
 
     /// Returns the [explanation](Overlay::explanation_lines) of the open overlay, if any. If the
-    /// task refuses the overlay's move, the refusal replaces the explanation, except that a target
-    /// prompt keeps its question.
+    /// task forbids the overlay's move, returns the refusal instead. A target prompt still shows
+    /// its question above the refusal.
     pub(crate) fn explanation_lines(
         &self,
         device: InputDevice,
@@ -110,8 +109,8 @@ impl OverlayHost {
             }
             _ => {}
         }
-        // Don't return `Cancel`. It has already closed the overlay, and the app would also close
-        // the side panel.
+        // Don't pass `Cancel` on to the app. The overlay was closed above, so the app would apply
+        // `Cancel` to the panel and close that too.
         Ok(Some(command).filter(|command| *command != AppCommand::Cancel))
     }
 
@@ -130,8 +129,8 @@ impl OverlayHost {
         Ok(command)
     }
 
-    /// Submits `text`, a `reach` question for the model checker, as if the user had typed it. If it
-    /// has an error, the command line stays open with `text` in it.
+    /// Submits `text`, a `reach` question for the model checker, as if the user had typed it. If
+    /// the question is invalid, the command line stays open so that the user can correct it.
     pub(crate) fn enter_reach_question(
         &mut self,
         text: &str,

@@ -17,8 +17,8 @@ use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::{RunView, SceneInput};
 
-/// Returns the overlay for `menu`. `shows_outcome` is the current value of the option that makes
-/// the "Next:" line say what the next step will lead to. Only the options menu uses it.
+/// Returns the overlay for `menu`. Only the options menu uses `shows_outcome`, which is the current
+/// value of its "Outcome of next step" row.
 pub(crate) fn overlay_for(
     menu: Menu,
     workspace: &Workspace,

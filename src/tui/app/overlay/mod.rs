@@ -206,8 +206,8 @@ impl Overlay {
         hints
     }
 
-    /// Returns the text at the bottom of a menu, or the text that replaces the status lines below
-    /// the cluster while a prompt is open.
+    /// Returns the overlay's explanatory text. A menu shows this text at its bottom. A prompt shows
+    /// it below the cluster, in place of the status lines.
     pub(super) fn explanation_lines(
         &self,
         device: InputDevice,

@@ -56,15 +56,15 @@ impl OptionRow {
 pub struct OptionsMenu {
     selected: usize,
     original: OptionsMenuValues,
-    /// The values that the user has picked, without the [changes that they
-    /// imply](OptionsMenuValues::with_implied_changes).
+    /// The values that the user has picked, without any
+    /// [implied changes](OptionsMenuValues::with_implied_changes).
     draft: OptionsMenuValues,
-    /// The run's quorums of phase 1 and phase 2, which a reconfiguration may have changed.
+    /// The run's current phase 1 and phase 2 quorums, which a reconfiguration may have changed.
     current_quorums: [QuorumTally; 2],
     /// Whether any part of the run is timed. Such a run can't be replayed in another cluster.
     is_timed_anywhere: bool,
-    /// The back-off setting to restore if the user resumes a duel that they have ended in the
-    /// draft. See [`back_off_row`].
+    /// The back-off setting from before the user ended a duel in this menu. It is restored if they
+    /// resume the duel. See [`back_off_row`].
     back_off_of_ended_duel: Option<BackOff>,
 }
 
@@ -139,7 +139,7 @@ impl OptionsMenu {
         sentences
     }
 
-    /// Returns the quorums of phase 1 and phase 2 that the run has once `draft` is applied.
+    /// Returns what the phase 1 and phase 2 quorums will be once `draft` is applied.
     fn quorums_with(&self, draft: &OptionsMenuValues) -> [QuorumTally; 2] {
         let sizes = |OptionsMenuValues { cluster, protocol, .. }: &OptionsMenuValues| {
             (cluster.acceptors, protocol.phase1_quorum, protocol.phase2_quorum)
@@ -431,8 +431,9 @@ fn preset_adjuster<T: Copy + Ord>(
         let mut picked = menu.draft.clone();
         *field(&mut picked) = next.unwrap_or(shown);
         // Keep the field's original value in the draft if that gives the same result as the new
-        // value. Otherwise, a standby that only a reconfiguration needs would be stored as the
-        // user's own choice, and would remain after the reconfiguration is turned off.
+        // value. For example, a reconfiguration may imply a standby. If the draft stored that
+        // standby as the user's own choice, it would remain after the reconfiguration is turned
+        // off.
         *field(&mut menu.draft) = original;
         if menu.draft.with_implied_changes() != picked.with_implied_changes() {
             menu.draft = picked;

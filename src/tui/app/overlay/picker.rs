@@ -10,7 +10,7 @@ use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 /// The number of entries by which Page Up and Page Down move the selection. That many entries fit
 /// on any screen.
 const PAGE_LENGTH: usize = 15;
-/// The largest number of entries that are listed for a question.
+/// The maximum number of matches to list for a typed question.
 const MAX_MATCHES_FOR_QUESTION: usize = 8;
 /// An entry is listed for a question only if it scores at least this share of the best score.
 const MIN_SHARE_OF_BEST_SCORE: f32 = 0.4;
@@ -128,8 +128,8 @@ impl PickerEntry {
     }
 
     /// Returns `true` if `query` is the beginning of the label, or equals one of the phrasings.
-    /// Direct matches are listed first, so that `what is a slot` finds the definition before the
-    /// entries that mention slots more often.
+    /// Direct matches are listed first. That way, `what is a slot` finds the definition first, even
+    /// though other entries mention slots more often.
     fn is_direct_match(&self, query: &str) -> bool {
         let normalize = |text: &str| text.trim().trim_end_matches('?').to_lowercase();
         let query = normalize(query);
@@ -211,7 +211,8 @@ impl Picker {
     }
 
     /// Returns `true` if the list fills the screen and is read page by page. Page Up and Page Down
-    /// then scroll the list, and close it only at either end.
+    /// then scroll the list. They close it only if the selection is already at the top or the
+    /// bottom.
     pub const fn is_paged(&self) -> bool {
         self.is_paged
     }
@@ -240,8 +241,8 @@ impl Picker {
     }
 
     /// Returns the entries that match the filter. If nothing matches, returns the folders. If
-    /// nothing has been typed, returns all entries that are neither search-only nor in a collapsed
-    /// folder.
+    /// nothing has been typed, returns every entry except search-only entries and the contents of
+    /// collapsed folders.
     pub fn visible_entries(&self) -> Vec<&PickerEntry> {
         self.visible_indices().into_iter().map(|index| &self.entries[index]).collect()
     }

@@ -12,7 +12,7 @@ use crate::engine::protocol::Ballot;
 const SATURATION: f32 = 3.0;
 /// BM25's b, which sets how much a long text is penalized.
 const LENGTH_PENALTY: f32 = 0.75;
-/// The weight of a word that only begins with the query word, relative to one with the same stem.
+/// The weight of a prefix match, relative to a match on the stem.
 const PREFIX_WEIGHT: f32 = 0.3;
 /// Scales down the score of an entry that should rank below others that match about as well.
 pub(super) const LOWER_RANK_WEIGHT: f32 = 0.7;
@@ -60,7 +60,7 @@ struct Term {
 /// A document that contains a word of the query.
 pub(super) struct Match {
     pub(super) index: usize,
-    /// Its relevance, which means something only in comparison with the other matches.
+    /// The document's relevance. Scores are meaningful only relative to each other.
     pub(super) score: f32,
 }
 

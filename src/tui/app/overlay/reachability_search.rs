@@ -1,4 +1,5 @@
-//! Asks the model checker "Can it happen that…?", and turns its verdict into a text or a run.
+//! Asks the model checker "Can it happen that…?", and turns its verdict into a written answer or a
+//! run.
 //!
 //! The user picks a suggested goal, or enters a `reach` question about the acceptors' pvalues. A
 //! question with dotted ballots, such as `1.0`, is about the run on screen. If the question has
@@ -19,7 +20,7 @@ use crate::tui::app::SEARCH_STEPS_PER_TIME_SLICE;
 use crate::tui::app::input::DescribedGoal;
 use crate::tui::app::plan::Plan;
 
-/// The maximum number of commands for which goals are suggested. The newest commands are used.
+/// Goals are suggested for at most this many of the newest commands.
 const MAX_SUGGESTED_COMMANDS: usize = 3;
 
 /// A search for a run that reaches a goal, from the current state or from a fresh start. It works
@@ -93,8 +94,8 @@ impl ReachabilitySearch {
         Some(SearchResult::Answer { text: format!("{}\n{}", self.question(), text.summary), votes })
     }
 
-    /// If possible, replaces `actions` with a run that is easier to follow, in which each command
-    /// has its own leader. The question and the starting cluster are changed to match.
+    /// If possible, replaces `actions` with a run in which each command has its own leader. Such a
+    /// run is easier to follow. The question and the starting cluster are changed to match.
     fn substitute_clearer_run(&mut self, actions: &mut Vec<Action>) {
         if let Some((reach_question, clearer_actions)) = self
             .described_goal
@@ -150,8 +151,8 @@ impl ReachabilitySearch {
 
     fn result_with_run(&self, actions: Vec<Action>, verdict: VerdictText) -> SearchResult {
         let goal = &self.described_goal.text;
-        // The verdict disappears once the user takes a step, so repeat each of its lines about a
-        // ballot as the caption of the step that the line describes.
+        // The verdict may have a line for each ballot, but it disappears once the user takes a
+        // step. Repeat each of those lines as a caption on the matching step.
         let mut plan = Plan::queued(actions);
         plan.captions.extend(verdict.ballot_lines.clone());
         // For a `reach` question, don't repeat the goal. Its votes don't fit in a caption, and the
@@ -162,8 +163,8 @@ impl ReachabilitySearch {
             }
             None => format!("So it can happen that {goal}."),
         });
-        // Phrase the title as a description of the run. It stays on screen, so it must not be
-        // mistaken for the verdict of a later search.
+        // Phrase the title as a description of the run. The title stays on screen, and if it were
+        // phrased as a verdict, it could be mistaken for the answer to a later search.
         let title = match &self.described_goal.reach_question {
             Some(reach_question) => format!("Run to {reach_question}"),
             None => format!("Run in which {goal}"),

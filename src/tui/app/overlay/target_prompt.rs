@@ -92,7 +92,7 @@ impl TargetPrompt {
         }
     }
 
-    /// Returns the nodes that have been picked for a partition's side or, if there are none, the
+    /// Returns the nodes picked so far for one side of a partition. If there are none, returns the
     /// selected node.
     fn selected_nodes(&self) -> BTreeSet<Machine> {
         if self.side.is_empty() {
@@ -270,9 +270,9 @@ impl TargetPrompt {
         vec![KeyHint::labeled(Move::Confirm, label), KeyHint::new(Move::Up)]
     }
 
-    /// Returns the prompt's question, followed by a line that says what Enter would do if there is
-    /// a selection to confirm. `has_shared_label` says whether the picture draws several messages
-    /// under one label.
+    /// Returns the prompt's question. If there is a selection to confirm, a second line says what
+    /// Enter would do. `has_shared_label` says whether the picture draws several messages under one
+    /// label.
     pub(super) fn question_and_preview(
         &self,
         device: InputDevice,

@@ -55,8 +55,8 @@ pub struct Session {
     speed: AutoplaySpeed,
     /// The file that the session is saved to, or `None` if it isn't saved.
     file: Option<SaveFileKey>,
-    /// Whether the Costs panel opens with the session. It does if the run was loaded from a
-    /// scenario that has a timetable.
+    /// Whether the Costs panel opens with the session. This is `true` if the run was loaded from a
+    /// scenario with a timetable.
     opens_with_plot: bool,
 }
 
@@ -89,8 +89,8 @@ pub(super) enum Revision {
     /// The [revision](RunTree::revision) of a run, and its title. Everything else that free play
     /// saves changes only together with the run.
     Run(u64, String),
-    /// A run that was opened from the user's file, and that the user has only stepped through. Such
-    /// a run doesn't need to be saved.
+    /// The run was opened from the user's file, and they have only stepped through it. It doesn't
+    /// need to be saved.
     SameAsFile,
     /// The progress in a lesson, which is small enough to be compared as a whole.
     Lesson(LessonProgress),
@@ -152,8 +152,8 @@ impl Session {
 
     /// Creates a session from `play`, whose run was loaded from `scenario`.
     pub(super) fn loaded_from(scenario: &Scenario, mut play: FreePlay) -> Self {
-        // Don't announce where the recorded steps of an automatic save end. Such a run resumes as
-        // if it had never been closed.
+        // Don't announce the end of the recording for an automatically saved run. That run should
+        // resume as if it had never been closed.
         if scenario.autosave.is_none() {
             play.mark_end_of_recording();
         }
@@ -262,8 +262,8 @@ impl Session {
         }
     }
 
-    /// Calls `read` with the state of free play. In a lesson, `read` gets a temporary experiment,
-    /// so that a menu can offer what would be possible after a fork.
+    /// Calls `read` with this session's [`FreePlay`]. In a lesson, `read` gets a temporary
+    /// experiment, so that a menu can offer what would be possible after a fork.
     pub(super) fn read_as_free_play<T>(&self, read: impl FnOnce(&FreePlay) -> T) -> T {
         match &self.mode {
             Mode::FreePlay(play) => read(play),
@@ -416,8 +416,8 @@ impl Session {
 
     /// Returns the app command for a click on the message `envelope`.
     ///
-    /// Where the lesson picks the steps, only the next message can be clicked. Unlike a digit key,
-    /// a click never opens an experiment, because beginners click just to see what happens.
+    /// On a page where the lesson picks the steps, only the next message can be clicked. Beginners
+    /// click just to see what happens, so unlike a digit key, a click never opens an experiment.
     pub(super) fn command_for_click_on(
         &self,
         envelope: &Envelope,
@@ -501,7 +501,7 @@ impl Session {
         self.selector = MessageSelector::default();
     }
 
-    /// Applies `change` to the state of free play. If `change` fails, that state is left unchanged.
+    /// Applies `change` to this session's [`FreePlay`], which is left unchanged if `change` fails.
     /// Panics in a lesson, which has to be [forked](Self::fork) first.
     pub(super) fn change_free_play<T>(
         &mut self,

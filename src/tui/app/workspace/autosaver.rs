@@ -11,8 +11,8 @@ use crate::tui::app::library::{SaveData, SaveFileKey};
 use crate::tui::app::session::free_play::resume;
 use crate::tui::app::session::{Revision, Session};
 
-/// The interval between periodic saves. A change should be on disk within a second, and this leaves
-/// half of that second to a slow disk.
+/// The interval between periodic saves. A change should be on disk within a second, and this
+/// interval leaves half a second for a slow disk to finish.
 const SAVE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Tracks whether the session on screen has changed since it was last saved.
@@ -36,8 +36,9 @@ impl Autosaver {
     pub(crate) fn new_run_file(&mut self) -> SaveFileKey {
         self.run_file_count += 1;
         let (window, number) = (&self.window_id, self.run_file_count);
-        // Pad the number with zeros so that the names sort in order of creation. A new run and the
-        // previous run are saved within the same second, so their times can't order them.
+        // Pad the number with zeros so that the names sort in order of creation. The save times
+        // aren't enough for that, because a new run is saved in the same second as the run it
+        // replaces.
         SaveFileKey::Run(format!("{window}-{number:04}"))
     }
 

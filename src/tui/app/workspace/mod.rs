@@ -86,8 +86,8 @@ impl Workspace {
         is_custom.then_some(&lesson.file)
     }
 
-    /// Returns the file that the open run or lesson is saved to. Experiments that are open on top
-    /// of it are ignored.
+    /// Returns the save file of the open run or lesson, ignoring any experiments on top of that
+    /// session.
     pub fn current_save_file_key(&self) -> Option<&SaveFileKey> {
         let (bottom, above) = self.sessions.split_first()?;
         let above = above.iter().rev().filter(|session| !session.is_experiment());
@@ -125,12 +125,12 @@ impl Workspace {
         self.push_at_own_speed(session);
     }
 
-    /// Replaces the run on screen with `replay`, its replay in another cluster. Both runs can be
-    /// reopened later.
+    /// Replaces the run on screen with `replay`, which is the same run in another cluster. Both
+    /// runs can be reopened later.
     pub(super) fn replace_with_what_if(&mut self, replay: Session) {
         // Force a save if the original is a prepared run, such as one that the model checker found.
-        // An unchanged run is normally not saved because a file or a lesson already contains it,
-        // but that is not true of a prepared run.
+        // An unchanged run normally needs no save, because it can be reopened from its file or
+        // lesson. A prepared run has neither.
         let original = self.sessions.last().and_then(Session::free_play);
         if original.is_some_and(FreePlay::is_prepared) {
             self.autosaver.mark_unsaved();
@@ -239,7 +239,7 @@ impl Workspace {
     }
 
     /// Adds the lesson `text` to the library, and loads it exactly where the user left off. Also
-    /// returns a warning if it replaces a lesson that has the same id but a different title.
+    /// returns a warning if the new lesson replaces one with the same id but a different title.
     pub(super) fn load_lesson(
         &mut self,
         name: &str,
@@ -297,8 +297,9 @@ impl Workspace {
         Ok(notice.or_else(|| Some(format!("Reloaded {}.", lesson.file))))
     }
 
-    /// Records `data`, which another Paxoscope window has saved. If `data` is progress in the open
-    /// lesson, it replaces this window's progress, so the caller must have merged the two.
+    /// Records `data`, which another Paxoscope window has saved. Progress in the open lesson
+    /// replaces this window's progress, so the caller must first merge this window's progress into
+    /// `data`.
     pub(super) fn receive_other_windows_data(&mut self, data: &SaveData) {
         self.library.update_from_saved_data(data);
         let is_on_screen = self.sessions.len() == 1;

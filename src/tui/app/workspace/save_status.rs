@@ -45,8 +45,8 @@ impl SaveStatus {
             Some(error) => Some(format!("Can't save: {error}. Paxoscope will keep trying.")),
             None => {
                 self.has_just_warned = false;
-                // Don't say that saving works again. The user may just have deleted the run that
-                // couldn't be saved.
+                // Don't claim that saving works again. The error may be gone only because the user
+                // deleted the run that couldn't be saved.
                 Some("Everything is saved now.".to_owned())
             }
         }

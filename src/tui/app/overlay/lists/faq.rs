@@ -48,7 +48,7 @@ pub(crate) fn faq_picker(
         .with_search_by_question()
 }
 
-/// Returns an entry that passes `text` to the model checker, if it begins like a `reach` question.
+/// If `text` begins like a `reach` question, returns an entry that passes it to the model checker.
 fn entry_for_reach_question(text: &str) -> Option<PickerEntry> {
     if !resembles_reach_query(text) {
         return None;
@@ -60,7 +60,7 @@ fn entry_for_reach_question(text: &str) -> Option<PickerEntry> {
     Some(PickerEntry::new(line.clone(), AppCommand::AskReachQuestion(line)).with_detail(detail))
 }
 
-/// Returns the topic and the entry of each page of `lesson` that has an `faq` field.
+/// For each page with an `faq` field in `lesson`, returns its topic and its entry.
 fn faq_entries_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, PickerEntry)> {
     lesson.shown_pages().filter_map(|(number, page)| {
         let faq = page.faq.as_ref()?;
@@ -99,8 +99,8 @@ fn definition_entries(
     })
 }
 
-/// Returns an entry for `lesson`, and one for each of its pages that has text and is neither a
-/// question nor a task.
+/// Returns an entry for `lesson`, and one for each of its pages. Questions, tasks and pages without
+/// text are skipped.
 fn lesson_entries(lesson: &Arc<Lesson>) -> Vec<PickerEntry> {
     let open = |number| AppCommand::OpenFaqEntry(Arc::clone(lesson), number);
     let Lesson { title, about, .. } = &**lesson;

@@ -45,8 +45,8 @@ fn page_picker(guide: &Guide) -> Picker {
     if guide.frames().iter().any(LessonFrame::shows_student_result) {
         entries.push(PickerEntry::new("Your result", Move::Last.into()));
     }
-    // Offer to erase the work even in a lecture, which has no result but does save the answers that
-    // the class gave. An FAQ entry saves nothing.
+    // Offer "Erase work" even in a lecture. A lecture has no result, but it does save the class's
+    // answers. An FAQ entry saves nothing, so it has nothing to erase.
     let is_saved = !matches!(guide.after_last_frame(), AfterLastFrame::CloseSession);
     if is_saved && guide.frames().iter().any(LessonFrame::is_exercise) {
         entries.push(PickerEntry::new("Erase work", AppCommand::AskToEraseLessonWork));

@@ -177,7 +177,8 @@ pub(crate) fn bug_picker(options: &ProtocolOptions) -> Picker {
         .with_selected(first_enabled.unwrap_or(0))
 }
 
-/// Returns a picker of pseudocode lines. Each links to the lesson page that shows why it is needed.
+/// Returns a picker of pseudocode lines. Picking a line opens the lesson page that shows why the
+/// line is needed.
 pub(crate) fn pseudocode_line_picker(run: &RunTree) -> Picker {
     let mut role = "";
     let mut entries = Vec::new();

@@ -39,8 +39,8 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
     };
     let mut visibility = Visibility::new(view, origin);
     let shows_process = run.world().cluster().processes().any(|id| frame.view.shows_process(id));
-    // Don't count a panel that replaces the cluster. A sequence diagram, for example, draws only
-    // the processes that the page shows.
+    // Don't count a panel that replaces the cluster, such as a sequence diagram. That diagram would
+    // be empty on a page that shows no processes.
     let has_own_panel = frame.panels.iter().any(|panel| !panel.replaces_cluster());
     let is_only_text = !shows_process && !has_own_panel && frame.timed_part.is_none();
     if is_only_text {
@@ -58,7 +58,7 @@ pub(super) fn title_on(frame: &LessonFrame) -> String {
     format!("Experiment on {}/{}", frame.lesson.id, frame.page)
 }
 
-/// Creates a prepared run: the steps of `run` so far, with `plan` recorded ahead of them.
+/// Creates a prepared run that continues `run` from its current step with the steps of `plan`.
 fn prepared(
     title: &str,
     run: &RunTree,
@@ -73,8 +73,8 @@ fn prepared(
 /// Creates a prepared run from a result of the model checker. `source` is where the user asked the
 /// question, and `plan` leads from the current state of `run` to the goal.
 ///
-/// If `source` comes from a lesson's page that shows the cluster, and `run` continues from the
-/// current step of `source`, the new run keeps that page's layout.
+/// If `source` comes from a lesson's page, the new run may keep that page's layout. For that,
+/// `source` must show the cluster, and `run` must continue from the current step of `source`.
 pub(crate) fn found_run(
     source: &FreePlay,
     title: &str,
@@ -129,8 +129,7 @@ pub(crate) fn replay_without_bug(
     prepared("Replay without the bug", &replay.run, Visibility::new(view, origin), &plan)
 }
 
-/// Returns a copy of `play` with a passive second leader, if `play` is an experiment on a page that
-/// has only one leader.
+/// If `play` is an experiment on a single-leader page, returns a copy with a passive second leader.
 ///
 /// Returns `None` for any other run, including a prepared run. Also returns `None` if the roles are
 /// colocated, if the new leader would not stay passive, or if the steps taken so far can't be

@@ -33,12 +33,12 @@ const MAX_STEPS_PER_TICK: usize = 200;
 pub(crate) struct FreePlay {
     title: String,
     /// The file name that the save prompt suggests. This is the path that the user last wrote the
-    /// run to or, if they haven't written it yet, the path that they opened it from.
+    /// run to. Before the first write, it is the path that the run was opened from.
     path: Option<String>,
     /// If the run was opened from a file, its [`RunTree::content_revision`] at that time.
     revision_in_file: Option<u64>,
-    /// The last step that a replay of the user's file reaches. This is set whenever the run is read
-    /// from or written to such a file.
+    /// The step at which a replay of the user's file ends. It is set whenever the user opens the
+    /// run from a file or writes it to one.
     end_of_recording: Option<TreeNodeId>,
     stepper: Stepper,
     visibility: Visibility,
@@ -121,15 +121,14 @@ impl FreePlay {
         self.end_of_recording = Some(self.run().with_only_replayed_steps_ahead().branch_end());
     }
 
-    /// Returns `true` if the run is at the last step that its file replays. The app announces this
-    /// step, because a presenter couldn't otherwise tell that the following steps are not the ones
-    /// that they recorded.
+    /// Returns `true` if the replay of the run's file has reached its last step. The app announces
+    /// this, so that a presenter knows that any further steps are not part of their recording.
     pub(super) fn is_at_end_of_recording(&self) -> bool {
         let run = self.run();
         self.end_of_recording == Some(run.current_node_id()) && run.node_to_replay().is_none()
     }
 
-    /// Returns the message to show at the last recorded step, which depends on whether the run can
+    /// Returns the notice for the last recorded step. Its wording depends on whether the run can
     /// continue.
     pub(super) const fn last_step_notice(&self) -> InputError {
         match self.next_action() {
@@ -165,8 +164,8 @@ impl FreePlay {
     }
 
     /// Returns the step that the Home key goes to. This is normally [`Self::first_step`]. If the
-    /// run begins with option changes, Home stops just after them, so that a new branch from there
-    /// keeps a bug that the user enabled at the start.
+    /// run begins with option changes, such as enabling a bug, Home stops just after them. A new
+    /// branch from there then keeps those options.
     pub(crate) fn home_step(&self) -> u32 {
         let run = self.run();
         let opens_run = |&step: &u32| {
@@ -209,7 +208,7 @@ impl FreePlay {
         self.is_experiment() && self.run().step_number() <= self.first_step()
     }
 
-    /// Returns the model checker's verdict if the checker found this run and the run is at its
+    /// If the model checker found this run, returns its verdict, but only while the run is at its
     /// start.
     pub(crate) fn checker_verdict_if_at_start(&self) -> Option<&str> {
         self.origin().verdict().filter(|_| self.is_at_experiment_start())
@@ -278,8 +277,8 @@ impl FreePlay {
         if !matches!(main_content(&self.scene_input()), MainContent::Cluster) {
             self.visibility.switch_to_sandbox_layout();
         }
-        // Reassign the digits if a deliverable message on screen has none. That happens if a hidden
-        // message has taken the digit, or if the message is in a bundle that shares one digit.
+        // Reassign the digits if a deliverable message on screen has none. A message lacks a digit
+        // if a hidden message has taken it, or if the message's whole bundle shares one digit.
         let (run, view) = (self.stepper.run(), self.visibility.view());
         let lacks_digit =
             |envelope| !run.world().is_held(envelope) && run.digits().of(envelope).is_none();
@@ -321,9 +320,9 @@ impl FreePlay {
         self.autoplay.toggle();
     }
 
-    /// Takes the steps of autoplay that fall due within `elapsed`, which is already scaled by the
-    /// speed. Pauses at a step that has a caption or violates an invariant, and at the end of a
-    /// saved run.
+    /// Advances autoplay by `elapsed`, and takes the steps that become due. The caller has already
+    /// scaled `elapsed` by the speed. Pauses at a step that has a caption or violates an invariant,
+    /// and at the end of a saved run.
     pub(crate) fn tick(&mut self, elapsed: Duration) -> Result<(), InputError> {
         if !self.is_playing() {
             return Ok(());
@@ -354,7 +353,7 @@ impl FreePlay {
         Ok(())
     }
 
-    /// Reveals the processes and fields that the `taken` steps and the next step involve, and
+    /// Reveals the processes and fields involved in the `taken` steps and in the next step. Also
     /// restarts autoplay's wait.
     fn after_run_change<'a>(&mut self, taken: impl IntoIterator<Item = &'a Action>) {
         let cluster = self.run().world().cluster();

@@ -171,8 +171,9 @@ fn is_at_stop(run: &RunTree) -> bool {
         || has_just_filled_logs(run)
 }
 
-/// Returns `true` if the last step made a replica's log grow, and no deliverable message would tell
-/// a replica of a new decision. Always returns `false` in timed mode, where commands overlap.
+/// Returns `true` if the logs have just caught up: the last step made a replica's log grow, and no
+/// new decision is left to deliver to any replica. Always returns `false` in timed mode, where
+/// commands overlap.
 fn has_just_filled_logs(run: &RunTree) -> bool {
     let (Some(step), None) = (run.last_step(), run.clock()) else {
         return false;
@@ -217,7 +218,7 @@ fn is_at_fault_or_repair(run: &RunTree) -> bool {
 }
 
 /// Returns a notice if the last step was a reconfiguration. Other milestones need no notice,
-/// because they are evident from the status line that describes the step.
+/// because the status line already makes them obvious.
 fn milestone_notice(play: &FreePlay) -> Option<String> {
     let milestone = play.run().last_step().and_then(Milestone::of)?;
     let is_reconfiguration = matches!(milestone, Milestone::Reconfigured(..));

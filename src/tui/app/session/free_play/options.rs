@@ -19,8 +19,8 @@ use crate::tui::app::input::{InputError, OptionsMenuValues};
 use crate::tui::app::library::DEFAULT_RUN_TITLE;
 use crate::tui::app::plan::Plan;
 
-/// Resets the back-off of timed mode to its default if preempted leaders are set to retry at once.
-/// They then wait for a timeout.
+/// If timed mode's back-off is "retry at once", resets it to the default, so that preempted leaders
+/// wait for a timeout.
 pub(crate) fn stop_retrying_at_once(play: &mut FreePlay) -> Result<(), InputError> {
     if play.timing().back_off != BackOff::AtOnce {
         return Ok(());
@@ -33,9 +33,9 @@ pub(crate) fn menu_values(play: &FreePlay, shows_outcome: bool) -> OptionsMenuVa
     OptionsMenuValues { shows_outcome, ..settings_of(play, play.run()) }.with_implied_changes()
 }
 
-/// Returns the settings that are in effect after all the steps that Space would replay. A bug
-/// therefore still counts as enabled if the user has only gone back to an earlier step, but not if
-/// they have undone the step that enabled it.
+/// Returns the settings as they would be after Space has replayed all recorded steps. A bug
+/// therefore still counts as enabled if the user has only gone back to an earlier step. It doesn't
+/// count if they have undone the step that enabled it.
 fn latest_settings(play: &FreePlay) -> OptionsMenuValues {
     let mut run = play.run().with_only_replayed_steps_ahead();
     run.jump_to_end();
@@ -74,11 +74,12 @@ pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(
     play.apply_plan(&Plan::immediate(actions))
 }
 
-/// Returns a new run with the [`latest_settings`] of `play`, and normally with its starting point.
+/// Returns a new run with the [`latest_settings`] of `play`. It normally has the same starting
+/// point as `play`.
 ///
-/// An experiment on a lesson's page keeps its view, and starts from the state after the change that
-/// opened it, such as a crash. A prepared run keeps only its settings, so its replacement has no
-/// steps.
+/// If `play` is an experiment on a lesson's page, the new run has the same view. It starts just
+/// after the change that opened the experiment, such as a crash. If `play` is a prepared run, only
+/// the settings carry over, and the new run has no steps.
 pub(crate) fn new_run(play: &FreePlay) -> Result<FreePlay, InputError> {
     let settings = latest_settings(play);
     // Keep only the settings of a prepared run. Its view and its starting point were chosen for the
@@ -102,9 +103,9 @@ pub(crate) fn new_run(play: &FreePlay) -> Result<FreePlay, InputError> {
     Ok(new)
 }
 
-/// Returns a run that has no steps, with the cluster, the protocol options and the timing of
-/// `values`. If `play` is an experiment on a lesson's page, the result is too, so stepping back
-/// returns to that page.
+/// Returns an empty run that takes its cluster, protocol options and timing from `values`. If
+/// `play` is an experiment on a lesson's page, the result is too, so stepping back returns to that
+/// page.
 pub(super) fn run_without_steps(
     play: &FreePlay,
     values: &OptionsMenuValues,
@@ -122,8 +123,9 @@ pub(super) fn run_without_steps(
     Ok(new)
 }
 
-/// Returns a reminder of each setting that breaks Paxos, naming the key that changes it. These
-/// settings carry over to a new or reopened run, and by then the user may have forgotten them.
+/// Returns a reminder that lists each setting that breaks Paxos, along with the key to change it.
+/// These settings carry over to a new or reopened run, and by then the user may have forgotten
+/// them.
 pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
     let context = play.run().world().context();
     if context.is_correct_paxos() || play.view().hides_enabled_bug(context) {

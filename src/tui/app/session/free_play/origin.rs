@@ -5,16 +5,16 @@ use super::unsafe_setting::UnsafeSetting;
 use crate::engine::timeline::Replay;
 use crate::lesson::LessonFrame;
 
-/// Where a run of free play comes from. `start` is the step at which an experiment was opened.
+/// Where a free-play run comes from. `start` is the step at which an experiment was opened.
 #[derive(Clone)]
 pub(super) enum Origin {
     Sandbox {
-        /// Whether the commands' names have a gap, as in A and C, because a replay in another
-        /// cluster has left out a command.
+        /// Whether the commands' names skip a letter, as in A and C. This happens when a replay in
+        /// another cluster leaves out a command.
         has_gap_in_command_names: bool,
     },
-    /// A copy of the run on a lesson's page, made when the user changed that run, or asked the
-    /// model checker about it.
+    /// A copy of the run on a lesson's page. The copy is made when the user changes the run or asks
+    /// the model checker about it.
     Page {
         start: u32,
         frame: Box<LessonFrame>,
@@ -77,9 +77,8 @@ impl Origin {
         }
     }
 
-    /// Converts the stored step numbers to the matching step numbers in `replay`, which may have
-    /// added or dropped steps. Also clears `verdict` and `unsafe_setting`, which describe the
-    /// original run.
+    /// Updates the stored step numbers to match `replay`, which may have added or dropped steps.
+    /// Also clears `verdict` and `unsafe_setting`, because they apply only to the original run.
     pub(super) fn renumber_steps_for(&mut self, replay: &Replay) {
         let end = replay.run.step_number();
         let renumber = |step: u32| match replay.length_before_each_step.get(step as usize) {

@@ -1,6 +1,6 @@
-//! Saves and restores the state that an automatic save holds besides the run, so that free play
-//! resumes as the user left it. For an [experiment](crate::tui::app::Session), that state includes
-//! which fields are shown, and the lesson's page that the experiment started from, if any.
+//! Saves and restores the extra state that lets free play resume as the user left it. An automatic
+//! save stores this state alongside the run. For an [experiment](crate::tui::app::Session), it
+//! includes the visible fields and, if the experiment began in a lesson, the page.
 
 use super::FreePlay;
 use super::origin::Origin;

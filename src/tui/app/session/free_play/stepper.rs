@@ -1,5 +1,5 @@
-//! Keeps a run together with its next step, which the "Next:" status line announces and Space
-//! takes.
+//! Keeps a run together with its next step. The "Next:" status line announces that step, and Space
+//! takes it.
 //!
 //! If the run has a [recorded step to replay](RunTree::node_to_replay), as it does after going
 //! back, that step is next. Otherwise the step comes from the clock (in timed mode) or from
@@ -139,8 +139,8 @@ impl Stepper {
         (self.run.steps_ahead() > 0).then(|| self.run.branch_end())
     }
 
-    /// Returns `true` if the steps that used to be ahead have been replaced, so that the current
-    /// branch now ends at the current step. `last_step_ahead` is where the branch ended before.
+    /// Returns `true` if a new branch has just replaced the recorded steps ahead. `last_step_ahead`
+    /// is where the branch ended before.
     fn has_replaced(&self, last_step_ahead: Option<TreeNodeId>) -> bool {
         let current = self.run.current_node_id();
         self.run.steps_ahead() == 0 && last_step_ahead.is_some_and(|end| end != current)
@@ -166,8 +166,8 @@ impl Stepper {
         if !self.run.replay_if_ahead(action) {
             self.run.apply_at_time(time.unwrap_or_default(), action.clone())?;
         }
-        // An older branch may share this step and continue an undo group from it. Split that group
-        // here, so that undoing the older branch's steps doesn't also undo this step.
+        // This step may also be on an older branch, in one undo group with the steps that follow it
+        // there. Split that group, so that undoing those steps doesn't also undo this one.
         self.run.split_undo_group();
         Ok(())
     }

@@ -11,8 +11,8 @@ pub(crate) enum UnsafeSetting {
 }
 
 impl UnsafeSetting {
-    /// Returns the setting of `run` whose counterexample the `B` key opens. A bug takes precedence
-    /// over unsafe quorums. Returns `None` if the run has neither.
+    /// Returns the unsafe setting in `run`. The `B` key opens that setting's counterexample. A bug
+    /// takes precedence over unsafe quorums. Returns `None` if the run has neither.
     pub(crate) fn of(run: &RunTree) -> Option<Self> {
         let has_unsafe_quorums = !run.world().context().quorums_intersect();
         let bug = latest_bug(run).map(Self::Bug);
@@ -38,8 +38,8 @@ impl UnsafeSetting {
     }
 }
 
-/// Returns the most recently injected bug that is still enabled. If no step injected an enabled
-/// bug, returns a bug that the run started with, if any.
+/// Returns the most recently injected bug that is still enabled. If all enabled bugs have been on
+/// since the start of the run, returns the first of them.
 fn latest_bug(run: &RunTree) -> Option<Bug> {
     let enabled = &run.world().context().options.bugs;
     let first = enabled.first().copied()?;

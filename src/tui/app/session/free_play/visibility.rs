@@ -122,7 +122,7 @@ fn boxes_needed_for(action: &Action, cluster: Cluster) -> Vec<ProcessId> {
     processes
 }
 
-/// Returns the process and the field in which `action` may store a proposal, a promise or a vote.
+/// If `action` may store a proposal, a promise or a vote, returns the affected process and field.
 fn field_changed_by(action: &Action) -> Option<(ProcessId, ProcessField)> {
     if let Action::Propose(proposal) = action {
         return Some((proposal.leader.into(), ProcessField::Proposals));

@@ -9,8 +9,7 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::timeline::{Replay, RunTree};
 use crate::tui::app::input::{InputError, OptionsMenuValues};
 
-/// Returns the run of `play` as it would be with the cluster, the quorums and the options of
-/// `values`.
+/// Returns a replay of `play` that takes its cluster, quorums and options from `values`.
 pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
     if play.run().is_timed_anywhere() {
         // Start a new run instead of replaying a timed one. A replay adds steps for the new
@@ -62,7 +61,8 @@ fn replay_with(
     Ok(replay)
 }
 
-/// Returns free play on the run of `replay`. It shows what `play` shows, plus the new processes.
+/// Creates free play from the replayed run. It shows everything that `play` shows, plus the new
+/// processes.
 fn free_play_on_replay(play: &FreePlay, replay: &Replay) -> FreePlay {
     let mut origin = play.origin().clone();
     // In an experiment, the user normally can't rewind the steps that the lesson's page took. The
@@ -81,8 +81,8 @@ fn free_play_on_replay(play: &FreePlay, replay: &Replay) -> FreePlay {
     let mut visibility = Visibility::new(play.view().clone(), origin);
     let old_cluster = play.run().setup().cluster;
     for process in replay.run.setup().cluster.processes() {
-        // Reveal the new processes and all acceptors, even those that the lesson hid, because the
-        // caption counts them ("With 5 acceptors…").
+        // Reveal the new processes. Also reveal any acceptors that the lesson hid, because the
+        // caption counts all acceptors ("With 5 acceptors…").
         if matches!(process, ProcessId::Acceptor(_)) || !old_cluster.contains(process) {
             visibility.reveal_process(process);
         }

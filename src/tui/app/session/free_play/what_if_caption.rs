@@ -65,8 +65,8 @@ fn describe_new_quorums(original: &RunTree, replayed: &RunTree) -> Option<String
     Some(format!("With {acceptors}, {sizes}, so the cluster tolerates {crashes}."))
 }
 
-/// Plays both runs to their end, and compares how many messages the newest completed command takes
-/// in each. Returns `None` if the numbers are equal or can't be compared.
+/// Plays both runs to the end, and compares their message counts for the newest completed command.
+/// Returns `None` if the counts are equal or can't be compared.
 fn describe_cost_difference(
     view: &ViewOptions,
     original: &RunTree,
@@ -77,7 +77,8 @@ fn describe_cost_difference(
     }
     let [original, replayed] = &[run_until_idle(original)?, run_until_idle(replayed)?];
     let costs = original.costs().commands;
-    // A command has a count of message delays only once its client has had the response.
+    // Find the newest completed command. `message_delays_to_complete` is set only once the client
+    // has received the response.
     let (&command, _) =
         costs.iter().rfind(|(_, cost)| cost.message_delays_to_complete.is_some())?;
     let [before, now] = [original, replayed].map(|run| count_messages(run, command));
@@ -112,7 +113,8 @@ fn describe_missing_quorum(
     format!("{leader} has {replies}, but {needs} {size}.")
 }
 
-/// Describes the first slot that `original` uses in which the two runs differ in what is chosen.
+/// Describes the first slot whose chosen commands differ between the two runs. Only the slots that
+/// `original` uses are compared.
 fn describe_chosen_difference(
     view: &ViewOptions,
     original: &RunTree,

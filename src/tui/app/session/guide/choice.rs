@@ -1,14 +1,14 @@
 //! Which numbered choice the student has selected, and its grade.
 //!
-//! Three kinds of [`LessonFrame`] have choices: a question, the frame that reveals its answer, and
-//! the result at the end of a lesson, whose choices lead back to the questions and tasks.
+//! Three kinds of [`LessonFrame`] have choices: a question, its answer, and the result at the end
+//! of a lesson. The result's choices lead back to the questions and tasks.
 
 use std::collections::BTreeSet;
 
 use crate::lesson::format::{escape_markdown, join_markdown, strip_inline_markdown};
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice};
 
-/// The maximum length of a choice that the feedback quotes. A longer choice is referred to by its
+/// The feedback quotes a choice of up to this many characters. It refers to a longer choice by
 /// number.
 const MAX_QUOTED_CHARACTERS: usize = 24;
 
@@ -64,8 +64,8 @@ impl ChoiceState {
         }
     }
 
-    /// Returns a row for each of `texts`, which are the choices on `frame`. The choices in
-    /// `wrong_picks`, which the student picked earlier, stay marked as wrong.
+    /// Returns a row for each of `texts`, which are the choices on `frame`. The student's earlier
+    /// `wrong_picks` stay marked as wrong.
     pub(super) fn rows(
         self,
         frame: &LessonFrame,
@@ -94,8 +94,8 @@ impl ChoiceState {
         let index = self.selected(frame)?;
         let choice = quiz_choices(frame).get(index)?;
         let reason = &choice.feedback;
-        // Quote a short choice, because "choice 4" would be ambiguous among the choices "6" and
-        // "4". Refer to a long choice by its number, because quoting it would push the other
+        // Quote a short choice, because "choice 4" is ambiguous if the choices are themselves
+        // numbers. Refer to a long choice by its number, because quoting it would push the other
         // choices off the screen.
         let text = strip_inline_markdown(&choice.text);
         let name = if text.chars().count() <= MAX_QUOTED_CHARACTERS {

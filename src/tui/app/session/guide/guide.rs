@@ -73,7 +73,7 @@ impl Guide {
         self.work.frames()
     }
 
-    /// Returns the current frame, which shows the student's solution if it follows a solved task.
+    /// Returns the current frame. After a solved task, the frame shows the student's own solution.
     pub fn frame(&self) -> &LessonFrame {
         self.work.frame(self.frame_index)
     }
@@ -116,7 +116,7 @@ impl Guide {
         }
     }
 
-    /// Returns the action that leads to the next frame, except in a task.
+    /// Returns the action that leads to the next frame. Returns `None` in a task.
     fn action_toward_next_frame(&self) -> Option<&Action> {
         let next =
             self.next_frame().filter(|next| self.task.is_none() && !next.shows_student_result())?;
@@ -184,7 +184,7 @@ impl Guide {
         self.frames().iter().rposition(LessonFrame::shows_student_result)
     }
 
-    /// Returns the index of the frame that the current page leads to, which may be the result.
+    /// Returns the index of the frame to show after the current page. That frame may be the result.
     fn next_page_start(&self) -> usize {
         let end = self.work.page_frame_range(self.frame_index).end;
         let result = self.result_index();
@@ -407,8 +407,8 @@ impl Guide {
         self.frame().shows_student_result() && self.choice_state != ChoiceState::Untouched
     }
 
-    /// Returns `true` if the next frame would reveal the answer to a question that the student has
-    /// not just attempted, and whose answer they haven't seen before.
+    /// Returns `true` if advancing would reveal an answer that the student hasn't seen yet. Returns
+    /// `false` if they have just picked a choice, because the answer is then no longer a spoiler.
     fn would_spoil_question(&self) -> bool {
         self.frame().is_awaiting_answer()
             && !matches!(self.choice_state, ChoiceState::Picked(_))
@@ -545,8 +545,8 @@ impl Guide {
     pub(crate) fn load_progress_of_other_window(&mut self, saved: &LessonProgress) -> bool {
         let own = self.progress();
         // If the other window has erased the student's work, erase it here too and go to the start.
-        // Staying on a frame that reveals an answer would record that answer as seen in the new
-        // progress.
+        // The current frame may reveal an answer, so staying on it would immediately mark that
+        // answer as seen again.
         if own.has_work() && !saved.has_work() {
             self.erase_work();
             return true;

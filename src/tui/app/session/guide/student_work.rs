@@ -53,8 +53,8 @@ impl StudentWork {
         *self = Self::new(std::mem::take(&mut self.frames));
     }
 
-    /// Replaces all work with that in `saved`, and sets aside any that is outdated. Work that was
-    /// set aside earlier is tried again, but never overwrites newer work.
+    /// Replaces the student's work with the work in `saved`, and sets aside whatever is outdated.
+    /// Work that was set aside earlier is tried again, but never overwrites newer work.
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
         self.clear();
         self.answers.clone_from(&saved.answers);
@@ -111,7 +111,7 @@ impl StudentWork {
         self.frames[index].task().is_some_and(|task| task.is_solved(run))
     }
 
-    /// Returns the work in the form in which it is saved, with frame `index` as the position.
+    /// Converts the work to its saved form, with frame `index` as the student's position.
     pub(super) fn to_progress(&self, index: usize) -> LessonProgress {
         let frame = &self.frames[index];
         LessonProgress {
@@ -144,7 +144,7 @@ impl StudentWork {
         (!lines.is_empty()).then(|| (frame.page_spec().title.to_string(), lines))
     }
 
-    /// Returns frame `index`. If it follows a solved task, it shows the student's solution.
+    /// Returns frame `index`. After a solved task, the frame shows the student's own solution.
     pub(super) fn frame(&self, index: usize) -> &LessonFrame {
         let solved_before = self.solutions.range(..index).next_back();
         solved_before

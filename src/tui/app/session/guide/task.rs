@@ -17,13 +17,14 @@ use crate::tui::scene::displayed_messages;
 /// A task, the hints given for it, and whether it can still be solved.
 ///
 /// The student's steps are kept in the [`StudentWork`], which is saved. Every change to them
-/// restarts the search, so that `solvability` is always about the state on screen.
+/// restarts the search, so that `solvability` always describes the state on screen.
 pub(super) struct OpenTask {
     task: Task,
     /// The index of the [lesson's frame](crate::lesson::LessonFrame) that poses the task.
     frame_index: usize,
     hints_given: usize,
-    /// Whether the task opened with steps that the student took earlier, and has not changed since.
+    /// Whether the task opened with the student's earlier steps, and they haven't made or undone a
+    /// move since.
     is_resumed: bool,
     solvability: Solvability,
 }
@@ -154,7 +155,8 @@ impl OpenTask {
         Ok(())
     }
 
-    /// Returns the error for Space or → while no message is selected. It says what to do instead.
+    /// Returns the error for pressing Space or → with no message selected. The error asks the
+    /// student to pick a message or make another move.
     fn request_for_move(&self, work: &StudentWork) -> InputError {
         let (run, view) = (self.attempt(work), &work.frame(self.frame_index).view);
         let has_message =
@@ -214,7 +216,7 @@ impl OpenTask {
         Ok(())
     }
 
-    /// Runs the search for a solution for one time slice.
+    /// Gives the solution search one time slice.
     pub(super) fn advance_search(&mut self, work: &mut StudentWork) {
         let Solvability::Searching(search) = &mut self.solvability else {
             return;

@@ -28,7 +28,7 @@ pub struct TextPanel {
     pub grade: Option<Grade>,
     /// Whether the text poses a task. A task needs room for one more status line, "Next:".
     pub is_task: bool,
-    /// A text such as `5 deliveries left`, in a task that limits them.
+    /// A label such as `5 deliveries left`, if the task limits the number of deliveries.
     pub deliveries_left: Option<String>,
 }
 
@@ -63,8 +63,8 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
     }
 }
 
-/// Returns every text that this page can show, each with its vote grid, so that the layout can
-/// leave room for the tallest. Answering a question or solving a task then doesn't move the
+/// Returns every text panel that this page can show, each with its vote grid, so that the layout
+/// can leave room for the tallest. Answering a question or solving a task then doesn't move the
 /// picture. Hints are left out, and so are frames that lay out the picture differently.
 pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
     let page = &guide.frames()[guide.work().page_frame_range(guide.frame_index())];
@@ -102,7 +102,8 @@ fn panel_of(
     }
 }
 
-/// Returns the grade of the task that the current frame concludes, unless the student skipped it.
+/// If the current frame concludes a task, returns the task's grade. Returns `None` if the student
+/// skipped the task.
 fn task_grade(guide: &Guide) -> Option<Grade> {
     let frame = guide.frame();
     let task = frame.page_spec().task().filter(|_| frame.shows_solved_task())?;
@@ -136,7 +137,7 @@ pub(crate) fn position_label(guide: &Guide) -> String {
 }
 
 /// Returns `already solved` or `already answered` if the student did this task or question earlier,
-/// because the frame itself doesn't show that. Returns an empty string otherwise.
+/// and an empty string otherwise. The frame itself gives no sign of that earlier work.
 pub(crate) fn earlier_work_label(guide: &Guide) -> &'static str {
     let (work, index) = (guide.work(), guide.frame_index());
     if work.solution(index).is_some() {
