@@ -49,10 +49,11 @@ pub struct BreadthFirstSearch {
     /// Whether a machine that is up may restart, which is a crash and a restart in one step.
     restarts_running_machines: bool,
     /// Whether the goal mentions messages. If it doesn't, the search never drops a message, and
-    /// skips any delivery that has no effect. Either action would be equivalent to leaving the
-    /// message in flight.
+    /// skips any delivery that has no effect. For such a goal, both actions are equivalent to
+    /// leaving the message in flight.
     goal_observes_network: bool,
-    /// Whether the goal counts sent messages, which makes the counts part of a state's identity.
+    /// Whether the goal counts sent messages. If it does, two states with different counts are
+    /// distinct.
     goal_counts_messages: bool,
     /// The hashes of all states seen.
     visited: FxHashSet<u64>,
@@ -259,8 +260,8 @@ impl BreadthFirstSearch {
     ///
     /// As in TLC, the TLA+ model checker, only the 64-bit fingerprint is stored, so a collision
     /// would hide a state. With an ideal hash and a million states, a collision has a probability
-    /// of 3e-8. Foldhash is built for statistical quality, but proves no such bound. `FxHasher` is
-    /// not used for this because it has only 32 bits in the browser build.
+    /// of 3e-8. Foldhash is built for statistical quality, but proves no such bound. We don't use
+    /// `FxHasher` here, because it has only 32 bits in the browser build.
     fn fingerprint(&self, node: &SearchNode) -> u64 {
         let World {
             clients,

@@ -36,8 +36,9 @@ impl Goal {
         }
     }
 
-    /// For a goal such as "A is chosen for slot 2", returns the slot and the other command that is
-    /// already chosen for it, if any. In correct Paxos, that makes the goal unreachable.
+    /// For a goal such as "A is chosen for slot 2", checks whether a different command is already
+    /// chosen for that slot. If so, returns the slot and that command. In correct Paxos, the goal
+    /// is then unreachable.
     pub(super) fn other_chosen_command(&self, start: &State) -> Option<(Slot, CommandId)> {
         let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(name))) = *self
         else {
@@ -52,8 +53,8 @@ impl Goal {
     /// For a goal such as "A is chosen for slot 2", returns A if it will never be proposed for that
     /// slot, which makes the goal unreachable.
     ///
-    /// This holds in correct Paxos if every replica has performed A and cached its result, and no
-    /// leader, message or past commander has A for that slot. A
+    /// In correct Paxos, two conditions together guarantee this. First, every replica has performed
+    /// A and cached its result. Second, no leader, message or past commander has A for that slot. A
     /// [`BallotSearch`](super::BallotSearch) would overlook this, because it hands commands
     /// directly to the leaders.
     pub fn command_never_proposed_again(&self, start: &State) -> Option<CommandId> {

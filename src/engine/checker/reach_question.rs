@@ -60,9 +60,9 @@ pub struct ReachQuestion {
     pub wanted: HighestPValues,
     /// The cluster in which to check the question, or `None` if it is about the current run.
     ///
-    /// A question needs its own cluster if its ballots are whole numbers, or if they name a leader
-    /// that the current run doesn't have. `wanted` then makes sense only in a new [`State`] with
-    /// this setup.
+    /// A question needs its own cluster if its ballots are whole numbers, or if a ballot's leader
+    /// is missing from the current run. `wanted` then makes sense only in a new [`State`] with this
+    /// setup.
     pub fresh_start: Option<Setup>,
     /// How the question's whole numbers map to the ballots of `wanted`, or `None` if the question
     /// writes its ballots as `round.leader`.
@@ -80,8 +80,8 @@ impl ReachQuestion {
         }
     }
 
-    /// Returns a question about the current run, which has reached `world`. If `votes` names a
-    /// leader that `world` lacks, the question is about a fresh start with enough leaders instead.
+    /// Returns a question about the current run, whose latest state is `world`. If `votes` names a
+    /// leader that `world` lacks, returns a question about a fresh start with enough leaders.
     fn with_dotted_ballots(votes: &LastVotes<Ballot>, world: &World) -> Self {
         let owners = votes.values().flatten().map(|(ballot, _)| ballot.leader.0);
         let leaders = owners.max().map_or(0, |last| last.saturating_add(1));
@@ -128,8 +128,9 @@ impl ReachQuestion {
     /// `start` has for the first slot, and the hypothetical votes that the question asks for.
     /// Ballots are written in the question's notation.
     ///
-    /// Returns `None` if the question adds no vote. Also returns `None` if the reason is that the
-    /// question would undo a vote, as `A0 none` may, because a grid can't show that.
+    /// Returns `None` if the question adds no vote. Also returns `None` if `reason` says that a
+    /// vote would have to be undone, because a grid can't show that. A question with `A0 none` can
+    /// have such a reason.
     pub fn unreachable_votes(&self, start: &State, reason: Option<&Reason>) -> Option<VoteGrid> {
         if matches!(reason, Some(Reason::AlreadyVoted { .. })) {
             return None;
@@ -202,8 +203,9 @@ pub(super) fn format_ballot(ballot: Ballot, numbering: Option<BallotNumbering>) 
     numbering.map_or(ballot.to_string(), |numbering| numbering.number(ballot).to_string())
 }
 
-/// Returns the smallest number of leaders, at least two, for which ballots with different commands
-/// in `votes` belong to different leaders. Falls back to two if [`MAX_LEADERS`] are not enough.
+/// Returns the smallest number of leaders that keeps the commands of `votes` apart: ballots with
+/// different commands must belong to different leaders. The minimum is two. Also returns two if
+/// [`MAX_LEADERS`] are not enough.
 fn competing_leader_count(votes: &LastVotes<u32>) -> u8 {
     let separates_commands = |&count: &u8| {
         let leader_of = |number| BallotNumbering::for_leader_count(count).ballot(number).leader;

@@ -1,6 +1,7 @@
 //! Decides whether a goal is reachable, trying the cheapest methods first. It looks for a
 //! [`Reason`] that rules the goal out, and then tries to build a run without searching. If both
-//! fail, it runs a [`BallotSearch`], or a [`BreadthFirstSearch`] where that does not apply.
+//! fail, it runs a [`BallotSearch`], or falls back on a [`BreadthFirstSearch`] if the ballot search
+//! does not apply.
 
 use itertools::Itertools;
 
@@ -23,8 +24,8 @@ const MAX_STATES: usize = 40_000;
 /// The model checker's conclusion on whether a goal can be reached from a given state.
 ///
 /// A negative verdict covers every order of messages, and any number of elections, lost messages
-/// and restarts. It assumes that the options stay as they are, that no disk is wiped, and, for a
-/// goal beyond the first slot, that the acceptors are not reconfigured.
+/// and restarts. It assumes that the options stay as they are and that no disk is wiped. For a goal
+/// beyond the first slot, it also assumes that the acceptors are not reconfigured.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
     /// This run reaches the goal. It is empty if the start already does.
@@ -34,8 +35,8 @@ pub enum Verdict {
     No(Option<Reason>),
     /// No run reaches the goal as long as all these outages last.
     NoDuringOutages(Vec<Outage>),
-    /// The search found a run, but only by giving this leader a proposal directly, at a point when
-    /// no running replica can send it one. The run therefore proves nothing.
+    /// The search found a run, but had to give this leader a proposal directly. No running replica
+    /// could have sent that proposal, so the run proves nothing.
     InconclusiveWithoutReplica(LeaderId),
     /// The search saw this many states, but not all. See [`ReachabilityCheck`] for its limits.
     Inconclusive(usize),
@@ -178,8 +179,8 @@ fn fallback_search(start: &State, goal: &Goal) -> BreadthFirstSearch {
     BreadthFirstSearch::new(&start.clone().with_workload(workload), query)
 }
 
-/// Returns a leader that gets a proposal directly in `actions`, although no running replica can
-/// send it one at that point of the run.
+/// Looks for a direct proposal in `actions` that no running replica could have sent at that point.
+/// Returns the leader that gets it.
 fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId> {
     let mut world = start.world.clone();
     for action in actions {
@@ -200,7 +201,7 @@ fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId>
 /// lose more messages, and the search gets the same effect by not delivering them.
 #[derive(Debug)]
 struct OutageDiagnosis {
-    /// The starting state, after the repair of the outages that turned out to be irrelevant. The
+    /// The starting state, with the outages repaired that have turned out to be irrelevant. The
     /// goal is still unreachable from this state.
     state: State,
     blocking_outages: Vec<Outage>,
@@ -280,8 +281,8 @@ fn after_repair(state: &State, outage: Outage) -> State {
     repaired
 }
 
-/// What a leader proposes for the first slot, if its ballot is higher than every ballot with a
-/// vote.
+/// The command that a new leader must propose for the first slot. The leader's ballot is assumed to
+/// be higher than every ballot with a vote.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NextProposal {
     /// The acceptors from which the leader is assumed to get its quorum.

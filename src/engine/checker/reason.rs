@@ -93,7 +93,7 @@ pub enum Reason {
         /// The highest ballot in which it has voted.
         ballot: Ballot,
     },
-    /// An acceptor has promised not to cast the vote that it is asked for.
+    /// An acceptor can't cast the vote that is asked for, because it has promised a higher ballot.
     AlreadyAdopted {
         /// The acceptor.
         acceptor: AcceptorId,
@@ -111,7 +111,7 @@ pub enum Reason {
         /// The pvalue that it can't accept.
         asked: PValue,
     },
-    /// A command is chosen in a lower ballot than that of `asked`, which has another command.
+    /// The command of `asked` differs from one that is chosen in a lower ballot.
     Chosen {
         /// The chosen pvalue.
         chosen: PValue,
@@ -120,7 +120,7 @@ pub enum Reason {
         /// The pvalue that no acceptor can accept.
         asked: PValue,
     },
-    /// Every phase 1 quorum includes an acceptor that voted in a range of ballots, none of which
+    /// Every phase 1 quorum includes an acceptor that voted in `range`, and no ballot in `range`
     /// has the command of `asked`.
     EveryQuorumReports {
         /// The range, which is below the ballot of `asked`.
@@ -137,10 +137,11 @@ pub enum Reason {
     TooManyCommandsAboveRange {
         /// The range. Only the acceptors whose last vote is in it count as its voters.
         range: BallotRange,
-        /// The ballots in the range that have no known command and can still get one. There are
-        /// fewer of these ballots than there are `commands`.
+        /// The range's open ballots: those that have no known command and can still get one. There
+        /// are fewer open ballots than `commands`.
         open_ballots: BTreeSet<Ballot>,
-        /// At least two commands that are asked for above the range, and are not in it.
+        /// Two or more commands that are asked for above the range. None of them occurs within the
+        /// range.
         commands: BTreeSet<CommandId>,
     },
     /// The ballot of `asked` can't complete phase 1: too many acceptors have adopted higher ones.
@@ -150,8 +151,9 @@ pub enum Reason {
         /// The pvalue that no acceptor can accept.
         asked: PValue,
     },
-    /// The leader has started the ballot of `asked` with another proposal. Only a reported vote for
-    /// the command of `asked` could replace that proposal, and no lower ballot can have one.
+    /// The leader has already started the ballot of `asked`, and has its own, different proposal.
+    /// It would switch to the command of `asked` only if phase 1 reported a vote for that command.
+    /// But no lower ballot can have such a vote.
     LeaderKeepsOwnProposal {
         /// The leader's proposal.
         proposal: CommandId,
@@ -160,8 +162,8 @@ pub enum Reason {
     },
 }
 
-/// A range of ballots, with the commands and votes that are known in it, either from the run so far
-/// or from the question.
+/// A range of ballots, with their known commands and votes. These come from the run so far and from
+/// the question.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct BallotRange {
     /// The ballots. The first and the last have a vote.
@@ -247,8 +249,8 @@ impl Reason {
     }
 }
 
-/// A question, with the proposals and votes in the first slot that a run must contain if it is to
-/// end as the question asks.
+/// A question, together with the proposals and votes that it implies for the first slot. Any run
+/// that ends as the question asks must contain them.
 struct ReasonFinder<'a> {
     start: &'a State,
     wanted: &'a HighestPValues,
@@ -372,7 +374,7 @@ impl ReasonFinder<'_> {
         must_keep_proposal.then_some(Reason::LeaderKeepsOwnProposal { proposal, asked })
     }
 
-    /// Returns `true` if a ballot below that of `asked` can have a vote for its command.
+    /// Returns `true` if the command of `asked` can have a vote in a lower ballot.
     fn may_be_reported(&self, asked: PValue) -> bool {
         self.commands.range(..asked.ballot).any(|(_, &command)| command == asked.command)
             || self.open_ballots_between(None, asked.ballot).next().is_some()
@@ -393,7 +395,8 @@ impl ReasonFinder<'_> {
         commanders.contains_key(&pvalue) || network.find_on_link(leader, acceptor, is_p2a).is_some()
     }
 
-    /// Returns `true` if the leader of `ballot` is active in it, or can still become so.
+    /// Returns `true` if the owner of `ballot` is active in that ballot, or can still become active
+    /// in it.
     fn leader_may_use(&self, ballot: Ballot) -> bool {
         let leader = self.world().leader_state(ballot.leader);
         if !leader.has_scouted || ballot > leader.ballot_num {
@@ -426,8 +429,9 @@ impl ReasonFinder<'_> {
             self.leader_may_use(ballot)
                 && !self.is_too_many_to_miss(self.refusers_of(ballot).count())
         };
-        // If one of a leader's ballots is not open, neither are its lower ones, so the scan stops
-        // there. The exception is the leader's current ballot, which is checked separately.
+        // The scan stops at a leader's first ballot that is not open, because that leader's lower
+        // ballots aren't open either. The exception is the leader's current ballot, which is
+        // checked separately.
         let ballots_of = move |leader: LeaderId| {
             let current = self.world().leader_state(leader).ballot_num;
             let descending = (0..=high.seqnum).rev();
@@ -516,7 +520,8 @@ impl ReasonFinder<'_> {
         Some(commands.into_iter().take(count).collect())
     }
 
-    /// Returns the pvalues that are asked for above `range`, with commands that are not in it.
+    /// Returns the pvalues that are asked for above `range` and whose commands don't occur in
+    /// `range`.
     fn conflicting_pvalues_above(&self, range: &BallotRange) -> impl Iterator<Item = PValue> {
         self.asked_votes.iter().map(|&(pvalue, _)| pvalue).filter(|pvalue| {
             pvalue.ballot > *range.ballots.end() && !range.commands.contains(&pvalue.command)

@@ -27,8 +27,8 @@ pub(super) fn build_run(start: &World, wanted: &HighestPValues) -> Option<Vec<Ac
     play_outline(start, &OutlineSearch::new(start, wanted).cheapest_outline()?, wanted)
 }
 
-/// Returns a run from `start` in which each ballot has the promises and the votes that its
-/// summary lists, if that leads to the state `wanted`.
+/// Returns a run from `start` with the promises and votes listed in `summaries`. Returns `None`
+/// unless that run ends in the state `wanted`.
 pub(super) fn build_run_from_summaries(
     start: &World,
     summaries: &[BallotSummary],
@@ -83,11 +83,11 @@ enum CommandSource {
     OwnAfterRestart,
 }
 
-/// The state that earlier ballots leave behind, as far as it affects later ones.
+/// The state after some ballots, reduced to the parts that can affect later ballots.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct StateBetweenBallots {
     /// The last votes that acceptors would report in a `p1b`, highest ballot first. A vote is left
-    /// out if every phase 1 quorum includes one that is listed before it.
+    /// out if every phase 1 quorum would report one of the higher votes.
     reports: Vec<(AcceptorId, CommandId)>,
     /// The proposal of each leader that has one. The map is empty once every quorum reports a vote,
     /// because a reported command overrides a leader's own proposal.
@@ -152,9 +152,9 @@ impl<'a> OutlineSearch<'a> {
         None
     }
 
-    /// Returns the ballots of the wanted votes, and the unused ballots just below each of them. The
-    /// number of lower ballots to consider is the number of commands plus the number of leaders, so
-    /// that every command can be proposed again and every leader can run.
+    /// Returns the ballots of the wanted votes, and the unused ballots just below each of them.
+    /// Below each wanted ballot, it considers one ballot per command and one per leader. That is
+    /// enough for every command to be proposed again and for every leader to run.
     fn useful_ballots(&self) -> Vec<Ballot> {
         let cluster = self.start.cluster();
         let pvalues = || self.wanted_votes.iter().map(|(pvalue, _)| pvalue);

@@ -45,8 +45,9 @@ pub struct VerdictText {
     /// casts the ballot's last vote. The list is empty unless the verdict is a "Yes" to a
     /// [`Goal::HighestPValues`] in [plain Paxos](is_plain_paxos).
     pub ballot_lines: Vec<(usize, String)>,
-    /// If the goal lists the acceptors' highest votes, a sentence on what is chosen after the run.
-    /// A second sentence says what a higher ballot then proposes, if those votes determine that.
+    /// Up to two sentences, if the goal lists the acceptors' highest votes. The first says what is
+    /// chosen after the run. The second says what a higher ballot must propose, and is left out
+    /// unless those votes determine the command.
     pub conclusions: Vec<String>,
 }
 
@@ -116,8 +117,8 @@ impl VerdictWriter<'_> {
         )
     }
 
-    /// If the `wanted` votes prove that no command is chosen in any run that ends with them,
-    /// returns a clause that explains why.
+    /// Explains why no command is chosen in any run that ends with the `wanted` votes. Returns
+    /// `None` if those votes don't prove that.
     ///
     /// Suppose that a command is chosen in ballot b. Then each acceptor of a phase 2 `quorum` has
     /// its highest vote in b or above. If quorums intersect, all votes in b or above are also for
@@ -190,7 +191,8 @@ impl VerdictWriter<'_> {
             // repeat.
             Goal::HighestPValues(_) => {
                 let ballots = summarize_ballots(&self.start.world, actions);
-                // A line says what a leader "must propose", which may be false with a bug.
+                // The ballot lines say what a leader "must propose". With a bug, that may be false,
+                // so they are left out.
                 if is_plain_paxos(self.start) {
                     let line =
                         |ballot: &BallotSummary| (ballot.last_step, self.ballot_line(ballot));

@@ -121,9 +121,10 @@ pub fn pending_configuration_note(view: &ViewOptions, world: &World) -> Option<S
     ))
 }
 
-/// Returns the running leaders that are active although a quorum has adopted a higher ballot.
+/// Returns the running leaders that are still active although a quorum has adopted a higher ballot.
 ///
-/// There are none if the quorums don't intersect, since two leaders can then both be in charge.
+/// The result is empty if the quorums don't intersect, since two leaders can then both be in
+/// charge.
 pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
     let is_outdated = |leader: &&Leader| {
         let has_adopted_higher = |id| world.promised_ballot(id) > Some(leader.ballot_num);
@@ -171,7 +172,7 @@ pub(crate) fn missed_decision_note(world: &World) -> Option<String> {
     ))
 }
 
-/// Returns a note if a running replica has missed a decision, and won't notice that until a later
+/// Returns a note if a running replica has missed a decision and can't detect the gap until a later
 /// decision arrives.
 pub(crate) fn lagging_replica_note(world: &World) -> Option<String> {
     if world.deliverable_messages().next().is_some() {
@@ -191,8 +192,8 @@ pub(crate) fn lagging_replica_note(world: &World) -> Option<String> {
     ))
 }
 
-/// Returns the running replicas that lack the decision for their `slot_out`, although another
-/// replica has performed that slot.
+/// Returns the running replicas that are missing the decision for their `slot_out`. Only slots that
+/// another replica has already performed count.
 fn replicas_that_lack_a_decision(world: &World) -> impl Iterator<Item = &Replica> {
     let highest_slot_out = world.most_advanced_replica().slot_out;
     let running = world.replicas().iter().filter(|node| node.up).map(|node| &*node.state);

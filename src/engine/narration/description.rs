@@ -1,5 +1,5 @@
-//! Each step is described by two texts: a narration and a short summary. This module has the
-//! helpers that all roles use to write them.
+//! Each step has a narration and a short summary. This module has the helpers that all roles use to
+//! write them.
 
 use super::ViewOptions;
 use super::phrases::NARRATION_WIDTH;
@@ -29,7 +29,7 @@ pub(super) fn describe_reply_to_learn(
     }
 }
 
-/// The texts for one step.
+/// The narration and the summary of one step.
 pub(super) struct StepDescription {
     /// The narration, in full sentences.
     pub(super) text: String,

@@ -85,8 +85,7 @@ pub(super) fn describe_partition(
     describe_action_only(view, step, summary)
 }
 
-/// Returns `true` if every process, apart from the clients, is on a machine that has a link cut by
-/// `partition`.
+/// Returns `true` if `partition` cuts at least one link of every replica, leader and acceptor.
 fn partition_covers_cluster(world: &World, partition: &Partition) -> bool {
     let machines = partition.machines_with_cut_links();
     world.cluster().processes().all(|process| {
@@ -251,7 +250,8 @@ pub(super) fn describe_resend(
     StepDescription { text, summary }
 }
 
-/// Describes the timer of a replica, which repeats its proposals and asks for missing decisions.
+/// Describes a replica's retransmission, in which it repeats its proposals and asks for missing
+/// decisions.
 fn describe_replica_resend(replica: ProcessId, sent: &[&Envelope]) -> StepDescription {
     let slots: BTreeSet<Slot> =
         sent.iter().filter_map(|envelope| envelope.message.slot()).collect();

@@ -11,8 +11,8 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Event, ProcessRef, Step};
 
-/// Extends `description` with any garbage collection that happened in `step`. If the step is only
-/// about collection, such as the delivery of `collect`, the description is replaced.
+/// Extends `description` with any garbage collection that happened in `step`. If the step does
+/// nothing but collect garbage, as when `collect` is delivered, the description is replaced.
 pub(super) fn add_to_description(
     view: &ViewOptions,
     step: &Step,
@@ -41,8 +41,8 @@ pub(super) fn add_to_description(
     description.with_sentence(&format!("It skips slots below {gc_slot}."))
 }
 
-/// Describes a step that is only about collection. Returns `None` if `branch` is not the main event
-/// of its step, as when a replica sends `progress` after performing a command.
+/// Describes a step that does nothing but garbage collection. Returns `None` if `branch` is not the
+/// main event of its step, as when a replica sends `progress` after performing a command.
 fn describe_collection_step(
     view: &ViewOptions,
     step: &Step,

@@ -1,5 +1,5 @@
 //! The contents of two grids. The *log grid* has a row per replica and a column per slot. The *vote
-//! grid* is about one slot, and has a row per pvalue and a column per acceptor:
+//! grid* covers one slot, and has a row per pvalue and a column per acceptor:
 //!
 //! ```text
 //! Slot 2: accepted by ───
@@ -67,11 +67,10 @@ pub struct PValueVoteRow {
     pub label: String,
     /// Whether each acceptor has accepted it, indexed by acceptor.
     pub accepted_by: Vec<bool>,
-    /// The acceptors that have not accepted the pvalue, but would have to in the state that the
-    /// user asked the model checker about.
+    /// The acceptors whose vote for the pvalue is only hypothetical: the user's question to the
+    /// model checker requires the vote, but it has not been cast.
     pub hypothetical_voters: AcceptorSet,
-    /// Whether the hypothetical votes in this row are the reason why the state that the user asked
-    /// about can't be reached.
+    /// Whether this row's hypothetical votes are what makes the user's question impossible.
     pub is_impossible: bool,
     /// Whether each acceptor has promised a higher ballot. All are `false` if the view hides
     /// promises.

@@ -130,8 +130,9 @@ impl<'a> PseudocodeTrace<'a> {
         ballot
     }
 
-    /// Annotates lines on which this trace differs from `correct`, the trace of the same step
-    /// without bugs. This exposes a bug that only skips a line or changes a value.
+    /// Annotates the lines on which this trace differs from `correct`, the bug-free trace of the
+    /// same step. Without these notes, a bug that only skips a line or changes a value would go
+    /// unnoticed.
     pub(super) fn annotate_differences_from(&mut self, correct: &PseudocodeTrace<'_>) {
         let mut notes = Vec::new();
         for (line, annotation) in &correct.executions {

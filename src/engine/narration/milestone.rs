@@ -27,13 +27,13 @@ pub enum Milestone {
     Elected(Ballot),
     /// The leader of this ballot learned of a higher one, and abandoned its own ballot.
     Preempted(Ballot),
-    /// An acceptor rejected a `p1a` or `p2a` with this ballot, while the ballot's leader was still
-    /// using the ballot and waiting for the reply. The step is not a milestone if an earlier
-    /// rejection is already on its way to preempt that leader.
+    /// An acceptor rejected a `p1a` or `p2a` with this ballot. The ballot's leader was still using
+    /// the ballot and waiting for that reply. The step is not a milestone if an earlier rejection
+    /// is already on its way to preempt the leader.
     Rejection(AcceptorId, Ballot),
     /// A command was decided for a slot, and no replica knew that decision yet.
     Decision(Slot, CommandId),
-    /// The log reached the first slot of the configuration that this command installed.
+    /// The log reached the slot at which this command's new configuration takes effect.
     Reconfigured(Slot, CommandId),
 }
 

@@ -13,7 +13,8 @@ use crate::engine::sim::{
 };
 use crate::engine::wording::{format_count, join_with_and, join_with_or};
 
-/// Returns a long and a short wording of `progress`: `stuck: 1 of 3 acceptors is up`, and `stuck`.
+/// Returns a long and a short description of `progress`: `stuck: 1 of 3 acceptors is up`, and
+/// `stuck`.
 pub(crate) fn progress_wordings(world: &World, progress: &ProgressVerdict) -> [String; 2] {
     let (verdict, cause) = match progress {
         ProgressVerdict::CanDecide => return ["can decide"; 2].map(String::from),

@@ -103,7 +103,7 @@ listing!(
     ),
 );
 
-// The recovery for an acceptor that missed the p1a, and would otherwise reject every p2a.
+// Recovery for an acceptor that missed the p1a. Without it, that acceptor would reject every p2a.
 listing!(
     MISSED_P1A,
     Some("Recovery from a missed p1a (not in the paper)"),
@@ -115,7 +115,7 @@ listing!(
 /// Maximum number of loop iterations to annotate. An election may loop over thousands of slots.
 const MAX_ANNOTATED_ITERATIONS: usize = 8;
 
-/// A line of a handler that a step enters. Its `status` says whether the line itself ran.
+/// One line of a handler that runs in a step. `status` says whether this particular line ran.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExecutedLine {
     /// The line as it reads in the protocol variant in use.
@@ -221,7 +221,7 @@ pub fn executed_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let actual_trace = trace_step(view, step);
     let mut trace_with_bug_notes = actual_trace.clone();
     // `replay_without_bugs` also switches to majorities if the quorums don't intersect. The replay
-    // may then differ although no bug is to blame.
+    // can then differ even without a bug, so don't compare with it in that case.
     let can_blame_bug = context.quorums_intersect() && !view.hides_enabled_bug(context);
     let bug_free_step = step.replay_without_bugs().filter(|_| can_blame_bug);
     if let Some(bug_free_step) = &bug_free_step {

@@ -47,14 +47,14 @@ impl fmt::Display for StepNarration {
 ///
 /// The text is never empty and nearly always fits in 72 columns. It may be longer the first time
 /// that an injected bug changes a step, because it then also says what correct Paxos would have
-/// done. That part is left out if it would say the same thing, or if `view` hides which rules are
+/// done. That part is left out if it would repeat the narration, or if `view` hides which rules are
 /// off.
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
     StepNarration::of(view, step).to_string()
 }
 
-/// If `step` is the first to differ from correct Paxos, narrates the correct step instead. Leading
-/// sentences that are the same as in the actual `narration` are left out.
+/// If `step` is the first to differ from correct Paxos, returns the narration that the correct step
+/// would have had. Any leading sentences that it shares with the actual `narration` are left out.
 fn describe_correct_step(view: &ViewOptions, step: &Step, narration: &str) -> Option<String> {
     if !view.shows_concept(HideableConcept::RuleChanges)
         || step.before.monitor.has_deviated_from_correct_paxos()

@@ -76,9 +76,9 @@ pub(super) fn parameters(view: &ViewOptions, envelope: &Envelope) -> String {
     }
 }
 
-/// Returns the variables of `owner` before `step`, except for the long lists, which the screen
-/// already shows with the process. Returns `None` for a client, and for a scout or a commander that
-/// has exited.
+/// Returns the variables of `owner` before `step`. Long lists are left out, because the screen
+/// already shows them with the process. Returns `None` for a client, and for a scout or a commander
+/// that has exited.
 pub(super) fn variables_before(
     view: &ViewOptions,
     step: &Step,

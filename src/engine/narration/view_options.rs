@@ -169,7 +169,8 @@ impl ViewOptions {
         }
     }
 
-    /// If `process` is displayed without `field`, shows that field for its whole group.
+    /// If `process` is displayed but its `field` is hidden, shows that field for the process's
+    /// whole group.
     pub(crate) fn reveal_field(&mut self, process: ProcessId, field: ProcessField) {
         let is_missing = self.shows_process(process) && !self.shows_field(process, field);
         if is_missing && let Some(group) = ProcessGroup::of_process(process) {
@@ -197,8 +198,8 @@ impl ViewOptions {
         }
     }
 
-    /// Makes the processes that are involved in `action` visible, and also the kind of its message,
-    /// if it has one.
+    /// Makes the processes involved in `action` visible. If the action has a message, makes that
+    /// kind of message visible too.
     pub(crate) fn reveal_participants(&mut self, action: &Action) {
         for process in action.involved_processes() {
             self.reveal_process(process);
@@ -215,7 +216,7 @@ impl ViewOptions {
     }
 }
 
-/// A concept that a lesson can hide until it has introduced it.
+/// A concept that a lesson can hide until it is introduced.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub enum HideableConcept {

@@ -15,8 +15,8 @@ pub enum SafetyStatus {
     Holds,
     /// Two different commands have been chosen or decided for one slot.
     AgreementViolated(CommandConflict),
-    /// Agreement holds, but another invariant is violated now. The field is the invariant that the
-    /// run violated first.
+    /// Agreement holds, but another invariant is violated now. The field holds the first invariant
+    /// that the run violated.
     InvariantViolated(Invariant),
     /// All invariants hold now, but this one was violated.
     ViolatedEarlier(Invariant),
@@ -30,8 +30,8 @@ impl SafetyStatus {
             Violation::Conflict(conflict) => Some(*conflict),
             _ => None,
         });
-        // Prefer to report that two commands were chosen or decided. Replicas that disagree are
-        // only a symptom of that.
+        // Prefer to report that two commands were chosen or decided. A disagreement between
+        // replicas is only a symptom of such a conflict.
         let is_between_replicas =
             |conflict: &CommandConflict| matches!(conflict.kind, ConflictKind::Learned(_));
         if let Some(conflict) = conflicts.min_by_key(is_between_replicas) {

@@ -192,8 +192,8 @@ bugs! {
         counterexample: "accept_lower.ron",
     }
     // This bug breaks agreement only with the option `state_reduction`, which keeps just the latest
-    // vote for each slot. The acceptor can still vote in its old, lower ballot, and that vote then
-    // replaces the vote in the higher ballot.
+    // vote for each slot. The acceptor can still vote in its old, lower ballot, and that late vote
+    // then replaces the one in the higher ballot.
     AcceptNoRaise in Acceptors {
         title: "A vote doesn't raise ballot_num",
         help: "An acceptor accepts a higher ballot without adopting it.",
@@ -339,7 +339,8 @@ pub enum BugGroup {
 impl Bug {
     /// Returns a sentence about what can go wrong with this bug.
     pub const fn harm(self) -> &'static str {
-        // An acceptor that keeps all its votes still reports the one in the higher ballot.
+        // This bug needs state reduction. An acceptor that keeps all its votes would still report
+        // the vote in the higher ballot.
         if matches!(self, Self::AcceptNoRaise) {
             return "With state reduction, two different commands can be decided for one slot.";
         }

@@ -202,10 +202,10 @@ impl ProtocolContext {
 }
 
 // The parameters that an injected bug can change. Most bugs are implemented as wrappers around a
-// handler, in `interceptors.rs`. These are here because the code that picks the next step or draws
-// the screen needs the changed values too.
+// handler, in `interceptors.rs`. These parameters are here because the code that picks the next
+// step or draws the screen needs the changed values too.
 impl ProtocolContext {
-    /// Returns the quorum that a leader actually waits for, which a bug can make differ from
+    /// Returns the quorum that a leader actually waits for. With a bug, it can differ from
     /// [`Self::quorum`].
     pub(crate) fn quorum_subject_to_bugs(
         &self,
@@ -309,7 +309,7 @@ impl Cluster {
     /// some replicas; with fewer than a majority, the result is slot 0.
     ///
     /// Lower slots may be garbage collected. Section 4.2 allows that once `f + 1` of `2f + 1`
-    /// replicas have performed them. If there are only two replicas, both must have.
+    /// replicas have performed them. If there are only two replicas, both must have performed them.
     pub(crate) fn majority_slot_out(self, slot_outs: impl Iterator<Item = Slot>) -> Slot {
         let mut slot_outs: Vec<Slot> = slot_outs.collect();
         slot_outs.sort_unstable();

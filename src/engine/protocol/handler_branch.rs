@@ -225,8 +225,8 @@ pub enum LeaderBranch {
         /// The configuration that had already adopted the ballot.
         configuration: Configuration,
     },
-    /// A leader ignores another configuration's late `adopted`, because it was already active in
-    /// that ballot and has since been preempted.
+    /// A leader ignores a late `adopted` from another configuration. The leader was already active
+    /// in that ballot, and has since been preempted.
     AdoptedAfterSteppingDown,
     /// A leader becomes passive because of a higher ballot.
     Preempted {
@@ -385,6 +385,7 @@ pub enum GarbageCollectionBranch {
         /// The slot in the message.
         gc_slot: Slot,
     },
-    /// An acceptor discards a pvalue that it has just accepted, because its slot is collected.
+    /// An acceptor accepts a pvalue but doesn't keep it, because the slot has been garbage
+    /// collected.
     VoteNotKept,
 }

@@ -230,8 +230,8 @@ fn stale_p1b(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     delivery.proceed(leader);
 }
 
-/// Keeps either the pvalues of this `p1b` or those that the scout already has, whichever set
-/// contains the highest ballot.
+/// Keeps only one set of pvalues: either the set in this `p1b`, or the set that the scout already
+/// has. The set that contains the highest ballot wins.
 fn newest_log(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     let highest_ballot = |log: &SharedSet<PValue>| log.iter().map(|pvalue| pvalue.ballot).max();
     if let Some((scout, report)) = scout_and_report(leader, delivery) {
@@ -270,8 +270,8 @@ fn scout_and_report<'a>(
     is_counted.then_some((scout, accepted))
 }
 
-/// Redirects a `p2b` to the commander that matches its slot and `ballot_num`, even if it is the
-/// reply to another commander's `p2a`.
+/// Redirects a `p2b` to the commander that matches its slot and `ballot_num`, even if the `p2b`
+/// replies to another commander's `p2a`.
 fn stale_p2b(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     if let Message::P2b { ballot_num, request } = &mut delivery.message {
         let is_match =
@@ -328,7 +328,7 @@ fn pmax_lowest(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     delivery.proceed(leader);
 }
 
-/// Removes from `adopted` the pvalues of the slots for which the leader has a proposal.
+/// If the leader has its own proposal for a slot, removes that slot's pvalues from `adopted`.
 fn prefer_own_proposal(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     if let Message::Adopted { pvalues, .. } = &mut delivery.message {
         pvalues.retain(|pvalue| !leader.proposals.contains_key(&pvalue.slot));

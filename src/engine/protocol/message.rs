@@ -148,7 +148,7 @@ impl Message {
         self.into()
     }
 
-    /// Returns the command that the message is about, if it is about exactly one.
+    /// Returns the message's command, if it refers to exactly one.
     pub const fn command(&self) -> Option<CommandId> {
         match self {
             Self::Request { command }
@@ -160,7 +160,7 @@ impl Message {
         }
     }
 
-    /// Returns the slot that the message is about, if it is about exactly one.
+    /// Returns the message's slot, if it refers to exactly one.
     pub const fn slot(&self) -> Option<Slot> {
         match self {
             Self::Propose { slot, .. } | Self::Decision { slot, .. } | Self::Learn { slot } => {

@@ -62,7 +62,8 @@ pub enum Action {
 }
 
 /// A coarse classification of [`Action`]s, for code that only observes a run, such as the clock,
-/// the metrics and the diagrams. That code need not change for a new action that fits a class.
+/// the metrics and the diagrams. Such code doesn't have to change when a new action is added to an
+/// existing class.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ActionClass<'a> {
     /// A process acts without having received a message: it submits a command or starts an

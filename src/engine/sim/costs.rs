@@ -154,9 +154,9 @@ impl RunCosts {
                 cost.record_start_time(now);
                 cost.proposed_at.get_or_insert(now);
             }
-            // A command that a new leader proposes on becoming active has waited for the election.
-            // That is not so if a replica already knows the slot's decision, or if the decision is
-            // in flight.
+            // When a leader becomes active, each command that it proposes counts as having waited
+            // for the election. The exception is a slot whose decision is already in flight or
+            // known to a replica.
             HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })
                 if step.handler_branches().any(is_adoption)
                     && !is_decision_known_or_in_flight(&step.before.world, pvalue.slot) =>

@@ -49,8 +49,8 @@ pub enum WaitCause {
     LateOrLost(Action),
     /// This leader is passive, but will time out and take over.
     AwaitingTakeoverBy(LeaderId),
-    /// The leader is still in phase 2 for this many earlier slots, as it is after a takeover. This
-    /// is reported only in timed mode.
+    /// The leader is still in phase 2 for this many earlier slots, which is typical after a
+    /// takeover. This is reported only in timed mode.
     Reproposing(usize),
     /// The reply has to come from one of these processes. Each is down, or its link to the waiter
     /// is cut in at least one direction.
@@ -68,8 +68,8 @@ pub enum WaitCause {
 enum EndedBy {
     Retransmission,
     Election,
-    /// A client retries last, because the replica of the paper's Figure 1 uses up a slot for each
-    /// retry.
+    /// A client's retry ranks last among the timers, because in the paper's Figure 1 each retry
+    /// uses up a slot.
     ClientRetry,
     /// The user probably has to step in, for example by restarting a machine.
     Intervention,
@@ -115,7 +115,8 @@ impl WaitForReply {
         Some(wait)
     }
 
-    /// Returns the wait, among those of all processes, that is quickest to end (see [`EndedBy`]).
+    /// Looks at the waits of all processes, and returns the one that is quickest to end (see
+    /// [`EndedBy`]).
     pub(super) fn quickest_to_end(world: &World) -> Option<Self> {
         let client_waits = pending_commands(world)
             .into_iter()
@@ -161,9 +162,9 @@ fn pending_commands(world: &World) -> Vec<(CommandId, ClientId)> {
     commands
 }
 
-/// Returns a pair for each replica that `client` can reach, most advanced first: the replica's
-/// `slot_out`, and the root wait that holds up `command` there. If no replica is reachable, returns
-/// one pair without a slot.
+/// Returns one pair for each replica that `client` can reach, starting with the most advanced
+/// replica. A pair holds the replica's `slot_out`, and the root wait that holds up `command` at
+/// that replica. If no replica is reachable, returns one pair without a slot.
 pub(super) fn root_waits_of_client(
     world: &World,
     client: ClientId,
@@ -288,7 +289,8 @@ fn wait_of_scout(world: &World, leader: &Leader) -> Option<WaitForReply> {
     Some(WaitForReply::new(leader.id, AwaitedReply::Promises(leader.ballot_num), cause))
 }
 
-/// Returns `None` for the commander of an earlier ballot, on which nothing depends.
+/// Returns the wait of the commander for `pvalue`. Returns `None` if that commander belongs to an
+/// earlier ballot, because nothing depends on it then.
 fn wait_of_commander(world: &World, leader: &Leader, pvalue: PValue) -> Option<WaitForReply> {
     let quorum = leader.commanders.get(&pvalue)?.quorum(world.context());
     let cause = cause_of_missing_replies(world, leader.id, quorum);
@@ -300,8 +302,8 @@ fn cause_of_missing_replies(world: &World, leader: LeaderId, quorum: QuorumTally
     let waitfor = quorum.waitfor();
     let unreachable = waitfor.filter(|acceptor| !world.can_exchange_messages(leader, acceptor));
     // A bug that was just enabled may have shrunk the quorum so far that the replies already
-    // received suffice. The leader still needs one more reply, because only then does it check the
-    // quorum again.
+    // received suffice. The leader still needs one more reply, because it checks the quorum only
+    // when a reply arrives.
     let can_get_reply = unreachable != waitfor;
     if can_get_reply && quorum.with_replies_from_all_except(unreachable).is_reached() {
         return WaitCause::LateOrLost(Action::Resend(leader.into()));

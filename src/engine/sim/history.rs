@@ -33,9 +33,9 @@ pub struct History {
     decided_commands: SharedSet<(Slot, CommandId)>,
     /// The acceptors that have replied to the `p1a` of each ballot with a promise.
     promises: SharedMap<Ballot, AcceptorSet>,
-    /// For each configuration, the highest slot in any `propose` message that named it.
+    /// For each configuration, the highest slot that a `propose` message has assigned to it.
     highest_proposed_slots: SharedMap<Configuration, Slot>,
-    /// The slots that each replica has skipped, because an earlier slot has the same command.
+    /// The slots that each replica has skipped as duplicates of an earlier slot.
     skipped_slots: SharedSet<(ReplicaId, Slot)>,
     /// Whether an acceptor has ever discarded a pvalue to keep only the highest of its slot (the
     /// paper's state reduction).
@@ -187,8 +187,8 @@ impl History {
         self.includes_quorum(self.voters(pvalue), pvalue.slot)
     }
 
-    /// Returns the quorum that chooses a command for `slot`, in the configuration to which replicas
-    /// have assigned that slot.
+    /// Returns the phase 2 quorum for `slot`. It comes from the configuration that the replicas
+    /// have assigned to that slot.
     pub(crate) fn quorum_for_slot(&self, slot: Slot) -> QuorumTally {
         self.quorum_of(self.configurations_for_slot(slot).next().unwrap_or_default())
     }
@@ -307,8 +307,8 @@ impl History {
         self.votes.last_key_value().map(|(pvalue, _)| pvalue.slot)
     }
 
-    /// Returns the slots that have gained a commander, a vote or a decision since `earlier`, and
-    /// the used slots that have gained a configuration.
+    /// Returns the slots that have gained a commander, a vote or a decision since `earlier`. Also
+    /// returns the used slots that have been assigned to a configuration since then.
     pub(super) fn slots_changed_since<'a>(
         &'a self,
         earlier: &'a Self,

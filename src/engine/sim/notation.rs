@@ -251,8 +251,8 @@ impl Notation {
     }
 }
 
-/// Returns the arguments that only [`Detail::Exact`] writes: the ballot that a rejection replies
-/// to, and a configuration other than the first.
+/// Returns the arguments that appear only with [`Detail::Exact`]. These are the request's ballot in
+/// a rejection, and any configuration other than the initial one.
 fn exact_only_arguments(message: &Message) -> Vec<String> {
     let mut arguments = Vec::new();
     if let Some(requested) = message.request_ballot()

@@ -97,8 +97,8 @@ impl Partition {
             .any(|link| self.cut_links.contains(&link))
     }
 
-    /// Returns the corresponding partition of another `cluster`. `counterpart` maps each machine of
-    /// `cluster` to the machine whose cut links it inherits. Returns `None` if no cut link remains.
+    /// Translates this partition to another `cluster`. Each machine of `cluster` inherits the cut
+    /// links of its `counterpart`. Returns `None` if no cut link remains.
     pub(crate) fn mapped_to_cluster(
         &self,
         cluster: Cluster,
@@ -169,8 +169,8 @@ impl Partition {
         groupings
     }
 
-    /// Returns the grouping that equals this partition, or else two groups that cover many of its
-    /// links.
+    /// Returns a grouping that describes this partition exactly. If there is none, returns two
+    /// groups that cover many of the cut links.
     fn groups_approximating_cut_links(&self) -> PartitionGroups {
         let machines = self.machines_with_cut_links();
         // Machines that are cut off from the same machines form a group.

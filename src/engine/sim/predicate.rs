@@ -254,7 +254,7 @@ impl HighestPValues {
     }
 
     /// Like [`Self::holds_in`], but checks only the acceptors whose wanted ballot passes
-    /// `is_checked`. That ballot is `None` for an acceptor that should have no vote.
+    /// `is_checked`. The wanted ballot is `None` for an acceptor that should have no vote.
     pub(crate) fn holds_for_ballots(
         &self,
         world: &World,

@@ -15,7 +15,8 @@ use crate::engine::protocol::{
     AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId, Scout,
 };
 
-/// The length at which planning is abandoned. Only an injected bug makes a plan this long.
+/// Planning is abandoned once a plan has this many steps. Only an injected bug makes a plan this
+/// long.
 const MAX_PLAN_STEPS: usize = 1_000;
 
 /// The reason why a leader cannot be preempted.
@@ -27,8 +28,8 @@ pub enum CannotPreempt {
     /// All other leaders have crashed, or there are none.
     #[error("no other leader is up to preempt {0}")]
     NoRival(LeaderId),
-    /// Crashes or a partition keep every other leader from completing phase 1 in the latest
-    /// configuration that it knows.
+    /// No other leader can complete phase 1 in its latest known configuration, because of crashes
+    /// or a partition.
     #[error("no rival of {0} can reach a quorum of its acceptors")]
     NoQuorum(LeaderId),
     /// An injected bug keeps the rival from winning. This never happens in correct Paxos.
@@ -73,8 +74,8 @@ pub fn plan_preemption(world: &World, target: LeaderId) -> Result<Vec<Action>, C
     Ok(plan)
 }
 
-/// Picks a rival that can reach a quorum: preferably one that already leads with a ballot above
-/// that of `target`, and otherwise the one with the lowest id.
+/// Picks a rival that can reach a quorum. Prefers a rival that already leads with a higher ballot
+/// than `target`. Otherwise picks the one with the lowest id.
 pub(crate) fn pick_rival(world: &World, target: LeaderId) -> Result<LeaderId, CannotPreempt> {
     let ballot = world.leader_state(target).ballot_num;
     let mut rivals: Vec<LeaderId> = world.cluster().leaders().collect();
@@ -167,8 +168,9 @@ impl TakeoverGoal {
             .partition(|&acceptor| world.promised_ballot(acceptor) > Some(ballot));
         let can_win = willing.len() >= scout.quorum(world.context()).missing_reply_count();
         let acceptor = if ballot > self.ballot && can_win {
-            // Prefer an acceptor that will go on to reject the target: first one whose reply the
-            // target is waiting for, and then one that the target's next `p2a` would go to.
+            // Prefer an acceptor that will go on to reject the target. The best choice is an
+            // acceptor that still owes the target a reply. The second best is one that would get
+            // the target's next `p2a`.
             let is_awaited =
                 |acceptor| self.unanswered_request_of_target(world, acceptor).is_some();
             let p2a_receivers = world.current_acceptors();
@@ -251,8 +253,8 @@ impl TakeoverGoal {
         })
     }
 
-    /// Returns a `p1a` or `p2a` for which the target awaits a reply from `acceptor`, provided that
-    /// the two can reach each other.
+    /// Returns a `p1a` or `p2a` of the target that `acceptor` has yet to answer. Returns `None` if
+    /// the target and `acceptor` can't reach each other.
     fn unanswered_request_of_target(&self, world: &World, acceptor: AcceptorId) -> Option<Message> {
         if !world.can_exchange_messages(self.target, acceptor) {
             return None;

@@ -1,4 +1,4 @@
-//! A process in the simulation, how it handles one input, and the events that record it.
+//! A process in the simulation, how it handles one input, and the events that record what it did.
 
 use std::sync::Arc;
 
@@ -46,7 +46,7 @@ impl<R: Clone> Process<R> {
     {
         self.run(|role, output| {
             role.handle_with_bugs(ctx, from, message, output);
-            // The option `local` is about a leader's own `adopted` and `preempted` messages.
+            // The option `local` applies only to a leader's own `adopted` and `preempted` messages.
             if ctx.options.local == LocalDelivery::Instant {
                 deliver_leader_internal_messages(role, ctx, output);
             }

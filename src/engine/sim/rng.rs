@@ -1,7 +1,7 @@
 //! A seeded random number generator: `SplitMix64` (Steele, Lea and Flood, 2014).
 //!
 //! A seed must produce the same run in every version of Paxoscope. We therefore take only the raw
-//! bits from a library, because its way of picking a number from a range may change between
+//! bits from a library, because a library's way of picking a number from a range may change between
 //! releases.
 
 use rand_xoshiro::SplitMix64;

@@ -110,8 +110,8 @@ impl Step {
     }
 
     /// Repeats this step as correct Paxos would take it: without injected bugs, with safe storage
-    /// and quorums, and with a restart in place of a disk wipe. Returns `None` if that makes no
-    /// difference, or is impossible.
+    /// and quorums, and with a restart in place of a disk wipe. Returns `None` if the result is the
+    /// same, or if correct Paxos can't take the step.
     pub fn replay_without_bugs(&self) -> Option<Self> {
         let (world, action) = (&self.before.world, &self.action);
         if !world.step_deviates_from_correct_paxos(action, &self.events, &self.after.world) {

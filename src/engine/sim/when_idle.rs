@@ -53,8 +53,8 @@ pub(crate) fn election_step_if_leaderless(
     Some(next_action_toward_election(world, candidate, leader_that_just_pinged))
 }
 
-/// Returns `true` if a retransmission can end `wait`, even while some acceptors have yet to get the
-/// `p1a` that they missed.
+/// Returns `true` if a retransmission is enough to end `wait`, without first resending a missed
+/// `p1a`.
 fn ends_by_retransmission_alone(world: &World, wait: &WaitForReply) -> bool {
     // With `Exit`, one rejection by an acceptor that missed the `p1a` would make a commander exit.
     // With a bug, the other acceptors may never reply, and the retransmissions would then go on
@@ -72,9 +72,9 @@ fn ends_by_retransmission_alone(world: &World, wait: &WaitForReply) -> bool {
     }
 }
 
-/// Returns `true` if the commander of `pvalue` can reach a quorum without the acceptors that missed
-/// its leader's `p1a`. The replies of the other acceptors will then either complete that quorum or
-/// preempt the leader.
+/// Returns `true` if the commander of `pvalue` can reach a quorum even if the acceptors that missed
+/// the `p1a` don't count. The replies of the other acceptors will then either complete that quorum
+/// or preempt the leader.
 fn has_quorum_without_missed_p1a(world: &World, pvalue: PValue) -> bool {
     let leader = pvalue.ballot.leader;
     let Some(commander) = world.leader_state(leader).commanders.get(&pvalue) else {
@@ -98,8 +98,8 @@ fn resend_of_missed_p1a(world: &World) -> Option<Action> {
         return None;
     }
     let leaders = world.leaders().iter().map(|process| &process.state);
-    // Only a leader that has had something to propose sends `p2a` messages. Its proposals may since
-    // have been garbage collected.
+    // Only a leader that has had something to propose sends `p2a` messages. A leader without
+    // proposals still counts if they may have been garbage collected.
     let has_garbage_collected = |leader: &Leader| leader.gc_slot > context.options.first_slot;
     let mut in_phase2 =
         leaders.filter(|leader| !leader.proposals.is_empty() || has_garbage_collected(leader));
@@ -115,8 +115,8 @@ fn resend_of_missed_p1a(world: &World) -> Option<Action> {
     })
 }
 
-/// Returns the leader that should start an election, or `None` if a leader that reaches a quorum is
-/// already active or in phase 1. It doesn't matter whether any command is waiting.
+/// Returns the leader that should start an election. Returns `None` if some leader is already
+/// active or in phase 1, and can reach a quorum. It doesn't matter whether any command is waiting.
 fn next_candidate(world: &World) -> Option<LeaderId> {
     let configuration = world.current_configuration();
     let reaching_quorum: Vec<LeaderId> = world
@@ -133,8 +133,8 @@ fn next_candidate(world: &World) -> Option<LeaderId> {
         .find(|&leader| world.monitored_leader_that_replies(leader).is_none())
 }
 
-/// Returns `true` if `client` is ready for a new command. It submits one at a time, but gives up on
-/// a command whose response was lost and won't be sent again.
+/// Returns `true` if `client` is ready for a new command. A client submits one command at a time.
+/// It gives up on a command if the response was lost and won't be sent again.
 fn can_submit(world: &World, client: ClientId) -> bool {
     let is_response_lost_for_good = |&command| {
         root_waits_of_client(world, client, command)

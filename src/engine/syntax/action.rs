@@ -214,7 +214,8 @@ pub(super) fn parse_command_name(word: &str) -> Result<CommandName, ActionError>
     word.parse().map_err(explain)
 }
 
-/// Fails if `name` is new, but differs from an existing command's name only in case: `a` and `A`.
+/// Fails if `name` is new, but differs from an existing command's name only in capitalization, like
+/// `a` and `A`.
 pub(super) fn reject_miscapitalized_command(
     name: CommandName,
     context: &ProtocolContext,

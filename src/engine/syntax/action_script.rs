@@ -287,7 +287,7 @@ fn count_steps_replaced_by(line: &str, steps: &[&Step]) -> Option<usize> {
     for action in &actions {
         world.apply(action).ok()?;
     }
-    // A generated lesson page runs these lines and then narrates the last step. `line` must
-    // therefore end with the same step as the original, although it may reorder the others.
+    // A generated lesson page runs these lines and then narrates the last step. So `line` must end
+    // with the same step as `steps` do. It may reorder the earlier steps.
     (actions.last() == Some(&last.action) && world == last.after.world).then_some(actions.len())
 }

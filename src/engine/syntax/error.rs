@@ -173,7 +173,7 @@ pub(crate) fn unknown_name_message<'a>(
     format!("unknown {kind} {}{}", quote_user_input(typed), suggestion_suffix(typed, names))
 }
 
-/// A position in a text. Lines and columns start at 1, and columns count characters.
+/// A position in a file's text. Lines and columns start at 1, and columns count characters.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct TextPosition {
     /// The line number.
@@ -183,14 +183,16 @@ pub struct TextPosition {
 }
 
 impl TextPosition {
-    /// Returns the position of byte `offset` in `text`, or of its end if `offset` is invalid.
+    /// Returns the position of byte `offset` in `text`. If `offset` is invalid, returns the end of
+    /// `text`.
     pub fn from_byte_offset(text: &str, offset: usize) -> Self {
         let before = text.get(..offset).unwrap_or(text);
         let last_line = before.rsplit('\n').next().unwrap_or_default();
         Self { line: before.matches('\n').count() + 1, column: last_line.chars().count() + 1 }
     }
 
-    /// Returns the byte offset of this position in `text`, or its length if `text` ends earlier.
+    /// Returns the byte offset of this position in `text`. If `text` ends earlier, returns the
+    /// length of `text`.
     pub(crate) fn byte_offset_in(self, text: &str) -> usize {
         let earlier_lines = text.split_inclusive('\n').take(self.line.saturating_sub(1));
         let start: usize = earlier_lines.map(str::len).sum();

@@ -11,7 +11,7 @@ use crate::engine::sim::{BallotNum, Envelope, Machine, World, message_tokens};
 /// Maximum number of candidate messages listed in an error.
 const MAX_LISTED_MESSAGES: usize = 6;
 
-/// Why a message may be missing if its sender can't reach its receiver.
+/// The explanation for a missing message, used if the sender can't reach the receiver.
 pub(super) const WHY_LOST: &str =
     "a message is lost if it is sent to a crashed node or over a cut link";
 

@@ -54,9 +54,9 @@ pub fn parse_ron<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileE
 /// Advice about the structs of one kind of file. Each entry starts with the name of a struct.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct StructHints<'a> {
-    /// Advice for an author who writes an unknown field that resembles none of the struct's fields.
+    /// Advice to show for an unknown field, if none of the struct's fields has a similar name.
     pub(crate) unknown_field: &'a [(&'a str, &'a str)],
-    /// A valid value, for an author who leaves out a field or writes another kind of value.
+    /// An example of a valid value, shown if a field is missing or the value has the wrong type.
     pub(crate) examples: &'a [(&'a str, &'a str)],
 }
 

@@ -47,14 +47,15 @@ pub struct Scenario {
     /// Once these are used up, commands are named with letters.
     #[serde(default, skip_serializing_if = "is_default")]
     pub names: Vec<CommandName>,
-    /// The texts that are attached to steps, in the order in which they were written.
+    /// The captions attached to steps, in the order in which they were written.
     #[serde(default, skip_serializing_if = "is_default")]
     pub captions: Vec<Caption>,
     /// The step that was on screen when the run was saved.
     #[serde(rename = "at", default, skip_serializing_if = "is_default")]
     pub saved_position: Option<RunPosition>,
-    /// The first step of the [intervention](Self::interventions) that was undone last, if that step
-    /// is ahead of the saved position. A replay of the run skips this intervention.
+    /// The first step of the most recently undone [intervention](Self::interventions). It is set
+    /// only if that step is ahead of the saved position. A replay of the run skips this
+    /// intervention.
     #[serde(default, skip_serializing_if = "is_default")]
     pub undone_step: Option<u32>,
     /// The settings of the virtual clock at the saved position, such as `delay=100`. An empty list
@@ -95,8 +96,8 @@ pub struct Autosave {
     /// The number of steps in all branches.
     pub steps: usize,
     /// Whether [`Scenario::names`] skips a name. For example, replaying a run in a smaller cluster
-    /// may drop command B, which leaves A and C. If the user starts a new run from such a run, the
-    /// names are discarded.
+    /// may drop command B, which leaves A and C. If there is such a gap, the names are discarded
+    /// when the user starts a new run.
     #[serde(skip_serializing_if = "is_default")]
     pub has_gap_in_command_names: bool,
     /// The origin of the run if it is an experiment, such as a copy of a lesson's run or a
@@ -105,8 +106,8 @@ pub struct Autosave {
     pub experiment: Option<SavedExperiment>,
 }
 
-/// The origin of an experiment, such as a copy of a lesson's run or a counterexample, and the parts
-/// of the cluster that the experiment shows.
+/// Describes an experiment, such as a copy of a lesson's run or a counterexample: where it came
+/// from, and which parts of the cluster it shows.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedExperiment {
@@ -159,7 +160,7 @@ pub struct Branch {
     pub actions: Vec<Arc<str>>,
 }
 
-/// A text that is shown when a run reaches a step.
+/// A line of text that is shown when a run reaches a given step.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Caption {

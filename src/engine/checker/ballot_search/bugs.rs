@@ -16,7 +16,7 @@ pub(super) enum OptionalSearchFeature {
 }
 
 impl OptionalSearchFeature {
-    /// Returns `true` if one of the enabled bugs needs this.
+    /// Returns `true` if one of the enabled bugs needs this feature.
     pub(super) fn is_needed(self, options: &ProtocolOptions) -> bool {
         options.bugs.iter().any(|&bug| feature_needed_by(bug) == Some(self))
     }

@@ -1,6 +1,6 @@
-//! A *fingerprint* is a hash of the part of a state on which the rest of a [`SortedRun`] depends,
-//! like a `VIEW` in the TLA+ model checker. The search uses it to skip runs that are equivalent to
-//! an earlier one.
+//! A *fingerprint* is a hash of the parts of a state that can affect the rest of a [`SortedRun`].
+//! It plays the same role as a `VIEW` in the TLA+ model checker. The search uses it to skip runs
+//! that are equivalent to an earlier one.
 //!
 //! In a sorted run, the ballots take turns in increasing order, and a ballot is live as long as its
 //! messages may still be delivered. A fingerprint leaves out:
@@ -48,8 +48,8 @@ impl SortedRun {
     fn hash_search_position(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         hasher.add((self.pass().mode, self.budget, self.late_messages_left));
         hasher.add((self.is_turn_running, canonical.ballot_if_live(self.turn())));
-        // `AgreementViolated` is the only goal for which the commands that the search proposes
-        // depend on how many commands have been created.
+        // With `AgreementViolated`, the search picks its proposals by the number of existing
+        // commands, so that number must be hashed. No other goal depends on it.
         if self.pass_context.goal == Goal::AgreementViolated {
             hasher.add(self.world().context().commands.len());
         }
@@ -79,7 +79,8 @@ impl SortedRun {
             let leader = &process.state;
             let ballot = canonical.ballot_if_live(leader.has_scouted.then_some(leader.ballot_num));
             hasher.add(("leader", process.up, ballot.map(|ballot| (ballot, leader.active))));
-            // In an exhaustive pass, a leader whose turn is over restarts before it acts again.
+            // In an exhaustive pass, a leader whose turn is over restarts before it acts again. The
+            // restart erases its proposals, so they are left out of the hash.
             if ballot.is_some() || self.pass().mode != ProposalMode::Exhaustive {
                 for (&slot, &command) in &leader.proposals {
                     hasher.add(("proposal", canonical.slot(slot), canonical.command(command)));
@@ -209,8 +210,9 @@ impl<'a> Canonicalizer<'a> {
     }
 
     // A slot is hashed by its index in the pass, and the command that was chosen before the search
-    // is hashed as `None`. A pass over slot 2, where B is chosen, can then skip the runs that a
-    // pass over slot 1, where A is chosen, has already covered.
+    // is hashed as `None`. This lets passes over different slots share work. For example, suppose
+    // that A is chosen in slot 1 and B in slot 2. The pass over slot 2 can then skip the runs that
+    // the pass over slot 1 has covered.
     fn slot(&self, slot: Slot) -> Option<usize> {
         self.run.pass().slots.iter().position(|&other| other == slot)
     }

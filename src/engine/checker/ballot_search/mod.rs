@@ -223,8 +223,8 @@ impl BallotSearch {
         }
     }
 
-    /// Replays `run` from the start, including the slots that its pass left out. If it still
-    /// reaches the goal, makes it the result and returns `true`.
+    /// Replays `run` from the start, including the slots that its pass left out. If the replay
+    /// reaches the goal, records the run as the result and returns `true`.
     ///
     /// If the run hands a leader a command directly, or restarts a leader to erase its proposal, a
     /// few more passes look for a more natural run.
@@ -258,11 +258,12 @@ impl BallotSearch {
     }
 }
 
-/// Returns `true` if no bug, unsafe storage, garbage collection or reconfiguration is in use, and
-/// no step so far has deviated from correct Paxos, as a disk wipe does. Quorums that don't
-/// intersect count only once they have affected a step.
+/// Returns `true` if the run so far is plain Paxos: it uses no bug, unsafe storage, garbage
+/// collection or reconfiguration, and no step has deviated from correct Paxos. A disk wipe is one
+/// such deviation. Quorums that don't intersect count as a deviation only once they have affected a
+/// step.
 ///
-/// Sorting then loses no run from `start`, so a [`BallotSearch`] can be exhaustive.
+/// In plain Paxos, sorting loses no run from `start`, so a [`BallotSearch`] can be exhaustive.
 pub fn is_plain_paxos(start: &State) -> bool {
     let options = &start.world.context().options;
     !options.has_bug_or_unsafe_storage()

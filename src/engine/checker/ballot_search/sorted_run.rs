@@ -176,12 +176,13 @@ impl SortedRun {
     }
 
     /// Returns the runs that begin the next turn. The turn goes either to the next ballot that is
-    /// already in use, or to a new election with a lower ballot than that.
+    /// already in use, or to a new election below that ballot.
     fn runs_starting_next_turn(&self) -> Result<Vec<Self>, NotEnabled> {
         let begin = |ballot| Self { turn: Some(ballot), is_turn_running: true, ..self.clone() };
         let in_use = self.next_ballot_in_use();
         let mut runs = Vec::from_iter(in_use.map(begin));
-        // Only each leader's lowest new ballot is tried: it leaves the most room for later turns.
+        // Try only each leader's lowest new ballot, because it leaves the most room for later
+        // turns.
         let mut ballots: Vec<_> = self
             .world()
             .cluster()
@@ -208,7 +209,8 @@ impl SortedRun {
             && !matches!(self.pass_context.goal, Goal::Predicate(Predicate::Active(_)))
     }
 
-    /// Returns the lowest ballot above the latest turn that the state or the goal mentions.
+    /// Returns the lowest ballot above the latest turn, among those mentioned in the state or the
+    /// goal.
     fn next_ballot_in_use(&self) -> Option<Ballot> {
         let world = self.world();
         let leaders = world.leaders().iter().filter(|leader| leader.state.has_scouted);
@@ -428,8 +430,8 @@ impl SortedRun {
         }
     }
 
-    /// Returns `true` if an acceptor's highest pvalue is not the one that the goal wants, and it is
-    /// too late to change that: for example, the wanted ballot's turn is over.
+    /// Returns `true` if an acceptor's highest pvalue differs from the wanted one, and can no
+    /// longer be corrected. For example, the wanted ballot's turn may be over.
     fn can_no_longer_reach_goal(&self) -> bool {
         let Goal::HighestPValues(wanted) = &self.pass_context.goal else {
             return false;
@@ -539,7 +541,8 @@ impl SortedRun {
         actions
     }
 
-    /// Returns the message in `world` that equals `trimmed` when cut down to the pass's slots.
+    /// Returns the full version of `trimmed` in `world`. The two messages differ only in the slots
+    /// that the pass has removed.
     fn find_untrimmed(&self, trimmed: &Envelope, world: &World) -> Option<Envelope> {
         let matches_trimmed =
             |whole: &&Envelope| envelope_with_only_slots(whole, &self.pass().slots) == *trimmed;

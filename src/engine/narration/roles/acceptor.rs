@@ -54,7 +54,8 @@ impl AcceptorStepNarrator<'_> {
         StepDescription {
             text: match reported {
                 Some(pvalues) => format!("{id} adopts ballot {ballot} and reports {pvalues}."),
-                // With some injected bugs, "will reject lower ballots" would be false.
+                // With some injected bugs, "will reject lower ballots" would be false, so it is
+                // left out.
                 None if view.may_claim_promises_hold(context) => {
                     format!("{id} adopts ballot {ballot} and will reject lower ballots.")
                 }

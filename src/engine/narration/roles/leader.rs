@@ -138,8 +138,8 @@ impl<'a> LeaderStepNarrator<'a> {
         }
     }
 
-    /// Describes a reply that arrives after its scout or commander has exited, whether with a
-    /// quorum or because of a rejection or a crash.
+    /// Describes a reply that arrives after its scout or commander has exited. The exit may have
+    /// been due to a quorum, a rejection or a crash.
     pub(super) fn describe_late_reply(self, phase: Phase) -> StepDescription {
         let id = self.id;
         let (request, noun) = match phase {

@@ -273,8 +273,8 @@ impl<'a> ReplicaStepNarrator<'a> {
         description.with_sentence(&format!("It {}.", self.performed_commands_clause()))
     }
 
-    /// Adds a sentence about the commands that the replica proposes after a decision. They either
-    /// lost their slot to another command, or were waiting for the window to move.
+    /// Adds a sentence about the commands that the replica proposes after a decision. Those
+    /// commands either lost their slot to another command, or were waiting for the window to move.
     fn append_new_proposals(&self, description: StepDescription) -> StepDescription {
         if self.proposed.is_empty() {
             return description;

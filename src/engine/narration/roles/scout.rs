@@ -26,9 +26,9 @@ impl LeaderStepNarrator<'_> {
                 let scout = self.before.scouts.get(&ballot)?;
                 let quorum = scout.quorum(self.context()).with_replies_from_all_except(waitfor);
                 if quorum.is_reached() {
-                    // Usually the leader handles `adopted` in this same step, and that is narrated
-                    // instead. If the option `local` is set to `stepped`, it does so in a later
-                    // step.
+                    // This description is used if the option `local` is `stepped`, so that the
+                    // leader handles `adopted` in a later step. Otherwise the leader handles
+                    // `adopted` in this step, and the narration describes the adoption.
                     self.describe_last_promise(ballot, quorum)
                 } else if waitfor == scout.waitfor {
                     self.describe_duplicate_reply(from, "promise")
@@ -36,7 +36,8 @@ impl LeaderStepNarrator<'_> {
                     self.describe_counted_promise(ballot, from, quorum)
                 }
             }
-            // The same step also takes `P1bCounted`, which describes reaching the quorum.
+            // The same step also takes the branch `P1bCounted`, whose description covers the
+            // quorum.
             ScoutBranch::P1bQuorum => return None,
             ScoutBranch::P1bPreempted { ballot } => {
                 self.describe_scout_exit(ballot, from, ballot_num?)

@@ -1,5 +1,5 @@
-//! Narrates a *takeover*: the step in which a leader's ballot is adopted, and the votes that
-//! phase 1 has reported become its proposals.
+//! Narrates a *takeover*: the step in which a leader's ballot is adopted. In that step, the votes
+//! reported in phase 1 become the leader's proposals.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -51,7 +51,8 @@ impl Takeover {
                 _ => {}
             }
         }
-        // A slot whose configuration has not adopted the ballot gets no commander yet.
+        // Leave out the slots that got no commander. Their configuration has not adopted the ballot
+        // yet.
         let slots: BTreeSet<Slot> = proposals.iter().map(|&(slot, _)| slot).collect();
         forced.retain(|proposal| slots.contains(&proposal.highest_vote.slot));
         Self { proposals, forced }
@@ -65,9 +66,9 @@ impl Takeover {
             .filter(|proposal| proposal.own_command != Some(proposal.highest_vote.command))
     }
 
-    /// Returns the forced proposal that the narration should focus on. That is the last one that
-    /// replaces a proposal of the leader's own. If there is no such proposal, but exactly one is
-    /// new to the leader, returns that one.
+    /// Returns the forced proposal that the narration should focus on. This is the last forced
+    /// proposal that replaces one of the leader's own. If none does, and exactly one forced
+    /// proposal is new to the leader, returns that proposal.
     fn proposal_to_narrate(&self) -> Option<ForcedProposal> {
         let replacement = self
             .forced_and_new_to_leader()
@@ -126,8 +127,8 @@ pub(crate) fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     Some(first_fitting_narration(notes))
 }
 
-/// Names those of `slots` for which phase 1 has reported no vote. The leader may propose any
-/// command for them. They only "look" free, because a higher ballot may have filled them since.
+/// Lists the `slots` for which phase 1 has reported no vote. The leader may propose any command for
+/// them. They only "look" free, because a higher ballot may have filled them since.
 fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Option<String> {
     let reported: BTreeSet<_> =
         takeover.forced.iter().map(|proposal| proposal.highest_vote.slot).collect();

@@ -45,8 +45,8 @@ pub struct Leader {
     /// The highest `slot_out` that each replica has reported, for garbage collection.
     pub slot_outs: BTreeMap<ReplicaId, Slot>,
     /// The *configuration* (set of acceptors) of each slot, and the configurations that have
-    /// adopted `ballot_num`. `None` until a reconfiguration is requested, because tracking this
-    /// sooner would make the model checker tell equivalent states apart.
+    /// adopted `ballot_num`. This is `None` until a reconfiguration is requested. Tracking it
+    /// sooner would make the model checker treat equivalent states as distinct.
     configurations: Option<Box<KnownConfigurations>>,
 }
 
@@ -187,7 +187,7 @@ impl Leader {
     }
 }
 
-// Takes each message to its handler in the leader, or in one of its scouts or commanders.
+// Routes each message to its handler in the leader, or in one of its scouts or commanders.
 //
 // In the paper, scouts and commanders are threads with addresses of their own. Here they are part
 // of their leader's state, and a reply finds its thread by the request that it echoes.
@@ -246,7 +246,8 @@ impl Role for Leader {
 
 impl Leader {
     /// As in Figure 7, an `adopted` counts only if it is for the current `ballot_num`. It covers
-    /// only the slots of `configuration`, whose acceptors the scout asked.
+    /// only the slots of `configuration`, because the scout asked only that configuration's
+    /// acceptors.
     fn route_adopted(
         &mut self,
         ctx: &ProtocolContext,
@@ -333,15 +334,16 @@ impl Leader {
         }
     }
 
-    /// Repeats the `p1a` of an active leader for an acceptor that missed it, since the scout has
-    /// exited and can't. In Figure 4, an acceptor votes only in the ballot that it has adopted, so
-    /// it rejects this leader's `p2a` messages until it gets the `p1a`.
+    /// Repeats an active leader's `p1a` for an acceptor that missed it. The scout can't do this,
+    /// because it has exited. In Figure 4, an acceptor votes only in the ballot that it has
+    /// adopted, so it rejects this leader's `p2a` messages until it gets the `p1a`.
     pub fn resend_p1a(&self, acceptor: AcceptorId, output: &mut HandlerOutput) {
         let ballot = self.ballot_num;
         output.send(acceptor, Message::P1a { ballot });
     }
 
-    /// Sends the decision of `slot` to the replica that asked for it, if a commander reached one.
+    /// Sends the decision of `slot` to the replica that asked for it, if one of this leader's
+    /// commanders decided that slot.
     ///
     /// Proposing again would not help the replica, because a leader ignores a second proposal for a
     /// slot. Without `learn`, a decision that all replicas missed would need a new election.

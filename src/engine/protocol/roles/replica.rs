@@ -258,8 +258,8 @@ impl Replica {
             && self.proposals.values().any(|&proposed| proposed == command)
     }
 
-    /// Returns `true` if `command` is not proposed again after another command has taken its slot,
-    /// because it is already decided in a different slot.
+    /// Returns `true` if the replica should not propose `command` again after another command has
+    /// taken its slot. The reason is that `command` is already decided in a different slot.
     ///
     /// For example, a lagging replica proposes A for slot 1. It then learns that slot 2 holds A and
     /// slot 1 holds B. Figure 1 would propose A again, and get it decided twice.
@@ -344,8 +344,8 @@ impl Replica {
         installed
     }
 
-    /// Returns the configuration that decides `slot`, or `None` if a command that the replica has
-    /// yet to perform could change it.
+    /// Returns the configuration that decides `slot`. Returns `None` if the answer still depends on
+    /// a command that the replica has yet to perform.
     pub fn configuration_of(&self, ctx: &ProtocolContext, slot: Slot) -> Option<Configuration> {
         if ctx.has_reconfiguration_request() && slot >= self.slot_out.plus(ctx.options.window) {
             return None;

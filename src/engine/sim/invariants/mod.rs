@@ -158,12 +158,12 @@ impl CommandConflict {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Monitor {
     history: History,
-    /// For each `get`, the last write to its key that completed before it. Used to detect stale
-    /// reads.
+    /// For each `get`, the last write to the same key that completed before the `get` was
+    /// submitted. Used to detect stale reads.
     preceding_writes: PrecedingWrites,
     /// The violations of state invariants in the current state.
     state_violations: ViolationsByScope,
-    /// Those of `state_violations` that began with the last step.
+    /// The subset of `state_violations` that began with the last step.
     new_state_violations: Vec<Violation>,
     /// The violations of step invariants by the last step.
     step_violations: Vec<Violation>,
@@ -172,7 +172,7 @@ pub struct Monitor {
     newly_chosen_pvalue: Option<PValue>,
     has_deviated_from_correct_paxos: bool,
     elections_without_progress: usize,
-    /// The leader that started the last of the `elections_without_progress`.
+    /// The leader that started the latest election counted in `elections_without_progress`.
     last_candidate: Option<ProcessId>,
 }
 
@@ -219,11 +219,11 @@ impl Monitor {
         &self.ever_violated_invariants
     }
 
-    /// Returns the invariant that the run violated first, which is the likely cause of later
+    /// Returns the first invariant that the run violated. That is the likely cause of later
     /// violations.
     ///
-    /// Changing an option while all invariants hold resets this, because the user may be trying
-    /// another bug. Until the next violation, this falls back on the first element of
+    /// The choice is reset if an option changes while all invariants hold, because the user may be
+    /// trying another bug. From then until the next violation, the result is the first element of
     /// [`Self::ever_violated_invariants`].
     pub fn first_violated_invariant(&self) -> Option<Invariant> {
         let earlier = self.ever_violated_invariants.first().copied();
@@ -242,7 +242,7 @@ impl Monitor {
         self.state_violations.values().flatten()
     }
 
-    /// Like [`Self::violations`], but only for those that began with the last step.
+    /// Like [`Self::violations`], but returns only the violations that began with the last step.
     ///
     /// A violation of [`Invariant::OneCommandChosen`] comes first, since others often follow from
     /// it.

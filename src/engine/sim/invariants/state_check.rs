@@ -367,7 +367,8 @@ impl<'a> InvariantCheck<'a> {
             higher.ballot > lower.ballot && higher.command != lower.command
         };
         // Dueling leaders can use thousands of ballots, too many to compare in pairs. It is enough
-        // to compare each proposal with two: the highest, and the highest with a different command.
+        // to compare each proposal with two others: the highest proposal, and the highest proposal
+        // for a different command than that one.
         let highest = proposals().last()?;
         let highest_dissenting =
             proposals().filter(|proposal| proposal.command != highest.command).last()?;
@@ -420,8 +421,8 @@ fn first_pair_with_same_ballot(pvalues: impl Iterator<Item = PValue>) -> Option<
         .find(|[first, second]| first.ballot == second.ballot)
 }
 
-/// Returns `true` if `pvalues` contains `vote`, or a pvalue for its slot with a ballot at least as
-/// high.
+/// Returns `true` if `pvalues` contains `vote`, or another pvalue for the same slot with an equal
+/// or higher ballot.
 fn contains_or_supersedes_vote(pvalues: &SharedSet<PValue>, vote: &PValue) -> bool {
     // Pvalues are sorted by slot, then by ballot.
     let highest = pvalues.range(PValue::range_for_slot(vote.slot)).next_back();

@@ -85,10 +85,11 @@ fn check_accepts_only_promised(event: &Event, after: &World) -> Option<Violation
     Some(Violation::VoteInOtherBallot { acceptor: id, vote: pvalue, ballot_num: current })
 }
 
-/// The order of the clients' requests and responses, as far as a stale read depends on it.
+/// Tracks the order of the clients' requests and responses, in order to detect stale reads.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct PrecedingWrites {
-    /// The commands that have had a response. The clients forget theirs when they restart.
+    /// The commands that have had a response. They are tracked here because a client forgets its
+    /// responses when it restarts.
     completed: SharedSet<CommandId>,
     /// For each `get`, the last write to its key that had completed when the `get` was submitted.
     by_read: SharedMap<CommandId, CommandId>,
@@ -146,8 +147,8 @@ fn written_key(context: &ProtocolContext, command: CommandId) -> Option<&String>
     }
 }
 
-/// Checks the result of `read`. The result is stale if the key had that value only before `write`,
-/// which completed before `read` was submitted.
+/// Checks that the result of `read` is not stale. `write` completed before `read` was submitted, so
+/// the result is stale if the key had that value only before `write`.
 fn check_read_is_fresh(
     world: &World,
     client: ClientId,

@@ -53,7 +53,8 @@ impl IncorrectStep {
             Invariant::NoGaps => replica.slot_out = replica.slot_out.next(),
             Invariant::PerformedInOrder => replica.log.push(B),
             Invariant::SlotOutGrows => replica.slot_out = SLOT,
-            // The default window of 5 allows slots 2 to 6. This says that slot 7 has been used.
+            // The default window of 5 allows slots 2 to 6. A `slot_in` of 8 means that slot 7 has
+            // been used.
             Invariant::WithinWindow => replica.slot_in = Slot(8),
             Invariant::BallotNeverDecreases => acceptor.ballot_num = None,
             Invariant::AcceptedIsKept => acceptor.accepted = SharedSet::new(),

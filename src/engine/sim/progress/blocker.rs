@@ -26,19 +26,20 @@ pub enum NewCommandBlocker {
     /// This leader can't complete this phase. The tally shows the best case, in which every
     /// acceptor that the leader can reach has replied.
     NoQuorum(LeaderId, Phase, QuorumTally),
-    /// This leader reaches enough acceptors, but no replica.
+    /// This leader can reach enough acceptors, but can't reach a replica.
     NoReplica(LeaderId),
-    /// This replica lacks old decisions, and reaches no replica that has them. Their slots were
-    /// garbage collected or belong to an earlier configuration.
+    /// This replica lacks old decisions, and can't reach any replica that has them. Their slots
+    /// were garbage collected or belong to an earlier configuration.
     ReplicaBehind(ReplicaId),
-    /// This replica could get a command decided, but reaches no client.
+    /// This replica could get a command decided, but can't reach a client.
     NoClient(ReplicaId),
     /// This leader is active, but its commander for this slot has exited without a decision.
     CommanderExited(LeaderId, Slot),
-    /// A quorum for this slot needs this acceptor, which a bug keeps from changing its vote.
+    /// A quorum for this slot needs this acceptor, but a bug keeps the acceptor from changing its
+    /// vote.
     VoteRefused(AcceptorId, Slot),
-    /// The first leader could decide, but won't take over while the second replies to its pings.
-    /// The third field is what blocks the second leader.
+    /// The first leader could get a command decided, but won't take over as long as the second
+    /// leader replies to its pings. The third field says what blocks the second leader.
     DefersToBlockedLeader(LeaderId, LeaderId, Box<Self>),
     /// These leaders may keep preempting each other.
     CompetingLeaders(LeaderId, LeaderId),
@@ -49,8 +50,8 @@ pub enum NewCommandBlocker {
 }
 
 impl NewCommandBlocker {
-    /// Returns the blocker to report. If all leaders are blocked, it is that of the leader that
-    /// comes closest to deciding.
+    /// Returns the blocker to report. If all leaders are blocked, picks the blocker of the leader
+    /// that comes closest to deciding.
     ///
     /// Returns `None` if every leader that may end up in charge can get a new command decided.
     pub(super) fn find(futures: &PossibleFutures<'_>) -> Option<Self> {
@@ -93,7 +94,8 @@ impl NewCommandBlocker {
             .or((loss > 0).then_some(Self::Loss(loss)))
     }
 
-    /// Returns `true` if only bad luck with the order or the loss of messages would cause a stall.
+    /// Returns `true` if a stall would take bad luck: an unfortunate order of messages, or lost
+    /// messages.
     pub(crate) const fn is_matter_of_luck(&self) -> bool {
         matches!(self, Self::CompetingLeaders(..) | Self::LivenessRuleDisabled | Self::Loss(..100))
     }
@@ -114,7 +116,8 @@ impl NewCommandBlocker {
         }
     }
 
-    /// Ranks a blocker higher the more of a new command's requirements are met.
+    /// Returns a rank for this blocker. The more of a new command's requirements are met, the
+    /// higher the rank.
     const fn closeness_to_deciding(&self) -> u8 {
         match self {
             Self::Loss(_) | Self::NoLeader => 0,
@@ -172,7 +175,7 @@ fn check_leader(futures: &PossibleFutures<'_>, leader: &Leader) -> Result<(), Ne
         .try_for_each(|configuration| check_quorums(futures, leader, configuration))
 }
 
-/// Checks that `leader` reaches enough acceptors of `configuration`.
+/// Checks that `leader` can reach enough acceptors of `configuration`.
 fn check_quorums(
     futures: &PossibleFutures<'_>,
     leader: &Leader,
@@ -193,7 +196,7 @@ fn check_quorums(
     Ok(())
 }
 
-/// Checks that `replica` can catch up with the log, and reaches a client.
+/// Checks that `replica` can catch up with the log and can reach a client.
 fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlocker> {
     // No leader repeats phase 2 for a slot that was garbage collected, and the acceptors of an
     // earlier configuration may be gone for good. So assume that the decisions of those slots must
@@ -215,7 +218,8 @@ fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlock
         return Err(NewCommandBlocker::NoClient(replica.id));
     }
     // In this case, the replica has lost `slot_out` in a crash but kept `decisions`. It performs
-    // those decisions only when another one arrives, and until then they may fill its window.
+    // the kept decisions only when a new decision arrives. Until then, they may fill its window and
+    // keep it from proposing.
     if replica.decisions.contains_key(&replica.slot_out) {
         return Err(NewCommandBlocker::LivenessRuleDisabled);
     }

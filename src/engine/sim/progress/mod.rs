@@ -16,8 +16,8 @@
 //! The [`Clock`] of timed mode ignores the verdict, so tests can use timed runs as an independent
 //! check.
 //!
-//! A verdict may name a [`NewCommandBlocker`], which is what would stop a command that nobody has
-//! submitted yet. When a run comes to a halt, the user is told about that blocker if it is
+//! A verdict may name a [`NewCommandBlocker`]: the obstacle that a new command would run into. When
+//! a run comes to a halt, the user is told about that blocker if it is
 //! [structural](ProgressVerdict::structural_blocker), such as a missing quorum. Otherwise the user
 //! is told which reply a process is waiting for: see [`WaitForReply`](super::WaitForReply).
 
@@ -48,7 +48,8 @@ impl ProgressVerdict {
     /// replies to its pings.
     pub fn of(state: &State, clock: Option<&Clock>) -> Self {
         let futures = PossibleFutures::new(state, clock);
-        // In an ordinary takeover, each leader starts at most one election.
+        // In an ordinary takeover, each leader starts at most one election. Any more than that
+        // counts as a duel.
         let elections = state.monitor.elections_without_progress();
         let is_duel = elections > state.world.leaders().len();
         match (NewCommandBlocker::find(&futures), futures.first_open_slot()) {
@@ -61,14 +62,14 @@ impl ProgressVerdict {
         }
     }
 
-    /// Returns `true` if, without any new command, a leader may still decide a slot that already
-    /// has a proposal or a vote. That can happen even in a cluster that is stuck.
+    /// Returns `true` if a leader may still decide a slot that already has a proposal or a vote,
+    /// without the help of a new command. That can happen even in a stuck cluster.
     pub fn may_finish_open_slot(state: &State, clock: Option<&Clock>) -> bool {
         PossibleFutures::new(state, clock).may_finish_open_slot()
     }
 
-    /// Returns the blocker if it is more than a matter of luck: a missing quorum, for example, but
-    /// not rivals that may keep preempting each other.
+    /// Returns the blocker, unless it is only a matter of luck. For example, a missing quorum is
+    /// structural, but leaders that may keep preempting each other are not.
     pub fn structural_blocker(&self) -> Option<&NewCommandBlocker> {
         match self {
             Self::CanDecide | Self::Duel(..) => None,

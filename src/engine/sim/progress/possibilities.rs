@@ -43,8 +43,8 @@ impl<'a> PossibleFutures<'a> {
         Self { world, history, clock, slot_out: replica.slot_out, configurations }
     }
 
-    /// Returns the configurations that clients have asked for, and that no replica has installed
-    /// yet. Their slots are not known, so only their acceptors are meaningful.
+    /// Returns the configurations that clients have requested but no replica has installed yet.
+    /// Their slots are not known, so only their acceptors are meaningful.
     pub(super) fn requested_configurations(&self) -> impl Iterator<Item = Configuration> {
         let replica = self.world.most_advanced_replica();
         let context = self.world.context();
@@ -179,8 +179,7 @@ impl PossibleFutures<'_> {
 
 // What can still be decided.
 impl<'a> PossibleFutures<'a> {
-    /// Returns `false` if no order of messages and timers leads to the decision of a command that
-    /// is submitted from now on.
+    /// Returns `false` if a new command can't be decided under any order of messages and timers.
     pub(super) fn may_decide_new_command(&self) -> bool {
         // A reconfiguration that is still in phase 2 may bring in acceptors that are reachable.
         let context = self.world.context();
@@ -283,8 +282,8 @@ impl<'a> PossibleFutures<'a> {
                 && (scout.is_some() || self.may_start_election_unprovoked(leader))
     }
 
-    /// Returns `true` if `leader` can still receive a `p1b` from an acceptor that could not answer
-    /// a new `p1a`.
+    /// Returns `true` if a `p1b` can still reach `leader` although its sender couldn't answer a new
+    /// `p1a`.
     fn has_p1b_from_unreachable_acceptor(&self, leader: &Leader) -> bool {
         self.inbox(leader.id).any(|envelope| {
             matches!(envelope.message, Message::P1b { .. })

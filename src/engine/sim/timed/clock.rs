@@ -30,8 +30,8 @@ pub struct Clock {
     /// The leaders that have yet to start their first election. In the paper's Figure 7, every
     /// leader begins with one.
     leaders_before_first_election: OrdSet<LeaderId>,
-    /// Set if the last step told a leader that an acceptor missed its `p1a`. The resend is due at
-    /// once.
+    /// The pending resend of a `p1a`, if the last step showed a leader that an acceptor had missed
+    /// it. The resend is due at once.
     p1a_resend: Option<Action>,
     arrivals: ArrivalQueue,
     detectors: FailureDetectors,
@@ -177,8 +177,9 @@ impl Clock {
         self.detectors.get(leader, &self.settings)
     }
 
-    /// Returns `true` if `leader` would wait after `rival` preempts it, and `rival`'s replies to
-    /// its pings (the pongs) would come often enough to keep it from timing out.
+    /// Returns `true` if `leader` would stay passive after `rival` preempts it. That requires a
+    /// back-off policy that waits, and pongs from `rival` that arrive often enough to prevent a
+    /// timeout.
     pub(in crate::engine::sim) fn would_wait_if_preempted_by(
         &self,
         leader: LeaderId,
@@ -191,8 +192,9 @@ impl Clock {
             && self.detectors.timeout_if_preempted(leader, &self.settings) > longest_silence
     }
 
-    /// Returns `true` if `leader` could start an election even if `rival` answered every ping: a
-    /// reply may be late or lost, or `leader` has yet to start its first election.
+    /// Returns `true` if `leader` could start an election even if `rival` answered every ping. That
+    /// can happen if a reply may be late or lost, or if `leader` has yet to start its first
+    /// election.
     pub(in crate::engine::sim) fn may_time_out_despite_pongs(
         &self,
         leader: LeaderId,
@@ -337,8 +339,8 @@ impl Clock {
     }
 }
 
-/// Returns [`Action::ResendP1a`] if `action` delivers to an active leader a `p2b` whose ballot is
-/// lower than that of its `p2a`. Such a reply means that the acceptor missed the `p1a`.
+/// Returns [`Action::ResendP1a`] if `action` shows an active leader that an acceptor missed its
+/// `p1a`. The sign of that is a `p2b` with a lower ballot than the `p2a` that it answers.
 fn reaction_to_missed_p1a(action: &Action, world: &World) -> Option<Action> {
     let Action::Deliver(Envelope {
         from: ProcessId::Acceptor(acceptor),

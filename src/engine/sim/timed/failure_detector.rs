@@ -31,7 +31,7 @@ pub struct FailureDetector {
     pub rival: Option<LeaderId>,
     /// Number of pings sent since the last pong.
     pub unanswered_pings: u32,
-    /// How long the leader waits for a pong, in all.
+    /// The total time that the leader waits for a pong.
     pub timeout: Duration,
     /// The time at which the leader starts an election, unless a pong arrives first.
     pub deadline: Duration,

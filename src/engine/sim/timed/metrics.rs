@@ -175,7 +175,7 @@ pub struct Metrics {
     completions: OrdMap<(Duration, usize), Option<Duration>>,
     messages: u64,
     slot_out: u32,
-    /// For each checkpoint's time, the totals of all earlier steps.
+    /// For each checkpoint, the totals of all steps before that time.
     checkpoints: OrdMap<Duration, Totals>,
     /// Keyed by time, then by the order of occurrence.
     marks: OrdMap<(Duration, usize), TimeAxisMark>,
@@ -314,7 +314,7 @@ impl Metrics {
         metrics
     }
 
-    /// Moves to the time of the next step, and saves the totals if a checkpoint lies on the way.
+    /// Advances to the time of the next step. If that passes a checkpoint, saves the totals.
     pub(super) fn advance_to(&mut self, now: Duration, processors: &Processors) {
         let millis = (self.now.subsec_millis() / CHECKPOINT_MILLIS + 1) * CHECKPOINT_MILLIS;
         let checkpoint = Duration::new(self.now.as_secs(), millis * 1_000_000);

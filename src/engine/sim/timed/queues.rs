@@ -126,8 +126,8 @@ impl ArrivalQueue {
         }
     }
 
-    /// Frees the processor of `machine`, and forgets the messages that the crash removed from the
-    /// network of `world`, such as the machine's messages to itself.
+    /// Frees the processor of `machine`. Also forgets the messages that are no longer in `world`
+    /// because of the crash, such as the machine's messages to itself.
     pub(super) fn observe_crash(&mut self, machine: Machine, now: Duration, world: &World) {
         self.processors.abort(machine, now);
         for (inbox_key, inbox) in &self.inboxes.clone() {
@@ -177,8 +177,8 @@ impl ArrivalQueue {
 /// Returns `true` if `envelope` occupies processors. The metrics count only these messages.
 ///
 /// Pings and pongs skip the queues, as if they had a thread of their own. Otherwise a new leader
-/// that is busy repeating phase 2 for a long log would reply too late and be replaced, and so would
-/// its successor.
+/// would reply too late while it repeats phase 2 for a long log. It would then be replaced, and the
+/// same would happen to its successor.
 pub(super) fn takes_service_time(envelope: &Envelope, cluster: Cluster) -> bool {
     let is_heartbeat = matches!(envelope.message, Message::Ping { .. } | Message::Pong { .. });
     !is_heartbeat && !envelope.is_local(cluster)

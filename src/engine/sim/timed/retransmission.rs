@@ -29,8 +29,8 @@ struct Timer {
 
 impl Timer {
     /// Returns the time at which the timer expires. A leader's timer is shorter, because its
-    /// replies take only one round trip. It thus retransmits well before the replicas and clients
-    /// that are waiting for it.
+    /// replies take only one round trip. A leader therefore retransmits well before the replicas
+    /// and clients that depend on it.
     fn deadline(self, interval: Duration) -> Duration {
         match self.awaited {
             AwaitedReply::Response(_) | AwaitedReply::Decision(_) => self.started_at + interval,
@@ -55,7 +55,7 @@ impl Timer {
 #[derive(Clone, Debug, Default)]
 pub(super) struct RetransmissionTimers {
     timers: OrdMap<ProcessId, Timer>,
-    /// The commands that their clients no longer wait for.
+    /// The commands that their clients have given up on.
     abandoned_commands: OrdSet<CommandId>,
 }
 

@@ -351,8 +351,8 @@ impl World {
 /// elections of a run.
 pub(crate) const MAX_ROUND: u32 = 1_000_000;
 
-/// How far a direct proposal may skip ahead of the slots that the existing commands could fill. It
-/// is limited because replicas send `learn` messages for every empty slot.
+/// How far a direct proposal may skip ahead of the slots that the existing commands could fill. The
+/// gap is limited because replicas send `learn` messages for every empty slot.
 const MAX_SLOT_GAP: u32 = 100;
 
 impl World {
@@ -388,9 +388,10 @@ impl World {
             configuration: Configuration::Initial,
         };
         // A reconfiguration must not change the acceptors of a slot that already has a proposal.
-        // The paper's `WINDOW` ensures that for replicas' proposals, but doesn't limit this one.
+        // The paper's `WINDOW` ensures that for replicas' proposals. A direct proposal can lie
+        // outside the window, so its slot has to be protected explicitly.
         self.bar_new_configurations_through(proposal.slot);
-        // A leader ignores which replica a proposal comes from.
+        // A leader ignores which replica a proposal comes from, so R0 serves as the sender.
         Ok(self.receive(ReplicaId(0).into(), proposal.leader.into(), &message))
     }
 
@@ -433,10 +434,11 @@ impl World {
         !correct_world.is_ok_and(|correct_world| correct_world.processes().eq(self.processes()))
     }
 
-    /// Returns `true` if correct Paxos would not have sent the messages of `events`, or not have
-    /// left the processes as in `after`, given this world and `action`. It is no deviation if a bug
-    /// only takes another branch, or sends the same messages in another order. A disk wipe is
-    /// outside Paxos's fault model, so it is compared with a plain restart.
+    /// Returns `true` if `action` would have had a different effect on this world in correct Paxos.
+    /// The actual effect consists of the messages sent in `events` and the processes' states in
+    /// `after`. It doesn't count as a deviation if a bug only takes another branch, or sends the
+    /// same messages in another order. A disk wipe is outside Paxos's fault model, so it is
+    /// compared with a plain restart.
     pub(crate) fn step_deviates_from_correct_paxos(
         &self,
         action: &Action,

@@ -152,8 +152,8 @@ pub enum NotEnabled {
     /// Acceptors have nothing to retransmit.
     #[error("{0} has nothing to resend, because acceptors only send replies")]
     NothingToResend(ProcessId),
-    /// The leader of an [`Action::ResendP1a`] is not active. That action repeats a `p1a` after
-    /// phase 1 is over. During phase 1, [`Action::Resend`] does so.
+    /// The leader of an [`Action::ResendP1a`] is not active. `ResendP1a` is only for repeating a
+    /// `p1a` after phase 1. During phase 1, use [`Action::Resend`].
     #[error("{0} is not active; to resend the p1a of a running scout, use `resend {0}`")]
     NotActive(LeaderId),
     /// The leader has no other leader to ping or suspect.

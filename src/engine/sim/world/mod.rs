@@ -39,9 +39,9 @@ pub struct World {
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) next_workload_index: usize,
-    /// The highest slot that [`Action::Propose`](super::Action::Propose) has used, or that replicas
-    /// were allowed to use before `WINDOW` was changed. It may have a proposal even if it lies
-    /// beyond the current window, so a new configuration must take effect after it.
+    /// The highest slot that may have a proposal although it lies beyond the current window. Either
+    /// [`Action::Propose`](super::Action::Propose) has used the slot, or replicas were allowed to
+    /// use it before `WINDOW` was changed. A new configuration must take effect after this slot.
     last_slot_barred_to_new_configurations: Option<Slot>,
 }
 
@@ -271,8 +271,7 @@ impl World {
         }
     }
 
-    /// Returns the replies in flight that reject `ballot` because their acceptor has adopted a
-    /// higher one.
+    /// Returns the replies in flight that reject `ballot` in favor of a higher ballot.
     pub(crate) fn higher_replies_to(&self, ballot: Ballot) -> impl Iterator<Item = &Envelope> {
         let replies = self.cluster().acceptors().flat_map(move |acceptor| {
             self.network().messages_on_link(acceptor.into(), ballot.leader.into())
@@ -323,8 +322,8 @@ impl World {
         self.tally_reachable_acceptors(leader, configuration, phase).is_reached()
     }
 
-    /// Returns the tally that `leader` would have in `phase` after hearing from every acceptor of
-    /// `configuration` that it can reach.
+    /// Returns the best tally that `leader` can get in `phase`: the tally after every reachable
+    /// acceptor of `configuration` has replied.
     pub(crate) fn tally_reachable_acceptors(
         &self,
         leader: LeaderId,

@@ -153,8 +153,8 @@ impl World {
             self.last_slot_barred_to_new_configurations.max(Some(slot));
     }
 
-    /// Checks that the window may change, and records how far the old window has let replicas
-    /// propose.
+    /// Checks that the window may change. Also records the last slot of the old window, because
+    /// replicas may already have proposed up to that slot.
     pub(super) fn prepare_window_change(&mut self) -> Result<(), NotEnabled> {
         if self.context.has_reconfiguration_request() {
             return Err(NotEnabled::WindowIsFixed);

@@ -96,8 +96,8 @@ impl Leader {
         None
     }
 
-    /// Returns the slots from the start of `configuration` to the start of the next known one,
-    /// without those that have been garbage collected.
+    /// Returns the slots from the start of `configuration` to the start of the next known
+    /// configuration. Garbage-collected slots are left out.
     pub(super) fn uncollected_slots_of(&self, configuration: Configuration) -> Range<Slot> {
         let next = self.learned_configurations().find(|&other| other > configuration);
         let end = next.map_or(Slot(u32::MAX), Configuration::first_slot);
@@ -105,7 +105,8 @@ impl Leader {
     }
 
     /// Learns from a proposal that `slot` belongs to `configuration`. Spawns any commanders that
-    /// were waiting for this, and a scout if a new configuration needs phase 1.
+    /// were waiting to learn that. If the configuration is new and needs phase 1, also spawns a
+    /// scout.
     pub(super) fn learn_configuration(
         &mut self,
         ctx: &ProtocolContext,
