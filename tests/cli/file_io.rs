@@ -25,7 +25,8 @@ fn run_plain(dir: &Path, args: &[&str], lines: &str) -> ProcessOutput {
     with_stdin(dir, &[&["--plain"], args].concat(), lines.as_bytes())
 }
 
-/// Every way to write a file that the user names, as arguments and typed input.
+/// The ways to write to a file of the user's choice. Each entry holds the program's arguments and
+/// its standard input, with `FILE` in place of the file's name.
 const WRITERS: [(&[&str], &str); 2] =
     [(&["--plain", "sandbox"], "\nsave FILE\n"), (&["new-lesson", "FILE"], "")];
 

@@ -38,7 +38,7 @@ fn file_opens_without_a_subcommand() {
         ("--plain deck.ron", "First"),
         ("deck.ron/2 --plain", "Second"),
     ] {
-        // The first line says how to use line mode.
+        // The first line says how to use line mode, so the title is on the second.
         assert!(run(&dir, line).out.lines().nth(1).unwrap().starts_with(title), "{line}");
     }
     assert_refused(&dir, "missing.ron", "missing.ron: no such file");

@@ -75,7 +75,7 @@ fn follow_instructions(tui: &mut Tui, text: &str) {
     }
 }
 
-/// Returns how often to press the key that `prose` follows.
+/// Returns how many times to press a key, given the `prose` that follows the key in the guide.
 fn repeat_count(prose: &str) -> usize {
     let counts = [(" twice", 2), (" three times", 3), (" four times", 4), (" five times", 5)];
     let count = counts.into_iter().find(|(words, _)| prose.starts_with(words));

@@ -11,7 +11,7 @@ pub(crate) struct CodeBlock {
     /// The word after the opening fence, such as `ron`.
     pub(crate) language: String,
     pub(crate) text: String,
-    /// The name that the paragraph above the block gives it, with the words "Save it as".
+    /// The block's file name, if the paragraph above it says "Save it as".
     pub(crate) file_name: Option<String>,
 }
 

@@ -39,7 +39,8 @@ const BASIC_KINDS: [ActionKind; 6] = [
     ActionKind::Heal,
 ];
 
-/// The number of distinct messages in flight above which [`KINDS_THAT_ADD_MESSAGES`] are avoided.
+/// If more distinct messages than this are in flight, the schedule avoids
+/// [`KINDS_THAT_ADD_MESSAGES`].
 const CONGESTION_LIMIT: usize = 120;
 
 /// How many kinds of action are drawn at random before falling back to the first enabled kind.

@@ -138,7 +138,8 @@ fn with_bug_toggled(page: &Page, bug: Bug) -> Page {
 /// assertion, not even those of earlier stages. Stages are therefore removed from the end until an
 /// assertion fails or no stage is left.
 fn fails_an_assertion(faq: &Lesson, mut page: Page) -> bool {
-    // Cloning `faq` would keep its long source, which each error parses again for a line number.
+    // Build a new lesson instead of cloning `faq`. A clone would keep the FAQ's long source, and
+    // each error would parse that source again to find a line number.
     let mut lesson = Lesson::default();
     lesson.cluster = faq.cluster;
     lesson.setup.clone_from(&faq.setup);

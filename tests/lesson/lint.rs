@@ -1,5 +1,5 @@
-//! Lints for the built-in lessons: long texts, unexplained terms, guessable answers, tasks that one
-//! repeated key solves, and so on.
+//! Lints for the built-in lessons: wordy pages, unexplained terms, guessable answers, tasks that
+//! one repeated key solves, and so on.
 
 use std::collections::BTreeSet;
 

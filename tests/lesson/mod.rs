@@ -37,8 +37,8 @@ fn lesson_source(fields: &str) -> String {
     format!("Lesson(format: 1, id: \"x\", title: \"X\", about: \"x\", {fields})")
 }
 
-/// Returns the actions of `page`, except those that set it up, and those in a demo's `stages`,
-/// which later key presses play.
+/// Returns the main actions of `page`. Leaves out the page's setup, and the actions in a demo's
+/// `stages`.
 fn main_actions_of(page: &Page) -> &[LessonText] {
     match &page.kind {
         PageKind::Text => &[],

@@ -9,7 +9,7 @@ use paxoscope::lesson::{lesson_frames, validate_lesson};
 use crate::common::screen::lesson;
 
 /// In lesson `id`, plays the page called `title` after `option_change`, such as `bugs +no_dedup`.
-/// Returns the errors that the page then has, of which there must be at least one.
+/// Returns the page's errors, and asserts that there is at least one.
 #[track_caller]
 fn errors_after_change(id: &str, title: &str, option_change: &str) -> String {
     let mut changed_lesson = Lesson::clone(&lesson(id));
@@ -27,7 +27,8 @@ fn errors_after_change(id: &str, title: &str, option_change: &str) -> String {
     errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
 }
 
-/// Asserts that one of the [`errors_after_change`] is an assertion that finds the value `outcome`.
+/// Asserts that the option change makes one of the page's assertions fail, with `outcome` as the
+/// actual value. See [`errors_after_change`].
 #[track_caller]
 fn assert_changes_outcome(id: &str, title: &str, option_change: &str, outcome: &str) {
     let errors = errors_after_change(id, title, option_change);

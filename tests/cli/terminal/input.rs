@@ -110,7 +110,7 @@ fn assert_survives(mut bytes: Vec<u8>) {
     // These bytes end any unfinished sequence, close whatever is open, and search the FAQ.
     bytes.extend(format!("mu\x0c{}", "\x1b[27u".repeat(3)).bytes());
     bytes.extend(format!("\x1b[200~/{QUESTION}\x1b[201~").bytes());
-    // If the program crashes, nobody reads the rest, and the write never returns.
+    // If the program crashes, nobody reads the remaining bytes, and the write would block forever.
     let mut keyboard = terminal.take_keyboard();
     let typist = thread::spawn(move || keyboard.write_all(&bytes).map(|()| keyboard));
     terminal.wait_until("an answer or a crash", |terminal| {
@@ -138,7 +138,7 @@ fn malformed_escape_sequences_do_not_crash() {
             sequences.extend(format!("\x1b[{prefix}{parameters}{ending}").bytes());
         }
     }
-    // Once as keys, and once as the text of a caption.
+    // Send the sequences twice: once as keys, and once as the text of a caption.
     assert_survives([&sequences[..], b"\x1b[27uC", &sequences, b"\r"].concat());
 }
 

@@ -225,8 +225,8 @@ fn ctrl_z_suspends_and_fg_resumes() {
 #[test]
 fn suspended_process_can_be_terminated() {
     let data = tempdir().unwrap();
-    // `wait` returns this while the job is still stopped. The signal's number depends on the
-    // system.
+    // The shell's `wait` returns this exit code while the job is still stopped. The signal's number
+    // depends on the system.
     let stopped = 128 + signal_hook::consts::SIGSTOP;
     let line = format!(
         "set -m; \"$0\" sandbox; kill -s TERM %1; kill -s CONT %1; \

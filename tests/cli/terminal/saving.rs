@@ -1,5 +1,5 @@
-//! Tests of saving in a pseudo-terminal: every change is written without a further key press, and
-//! windows (processes with the same data directory) that share a run lose no steps.
+//! Tests of saving in a pseudo-terminal. Every change must be written without a further key press.
+//! No steps may be lost if several windows (processes with the same data directory) share a run.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -274,7 +274,7 @@ fn idle_window_does_not_overwrite_progress() {
 
 const PROGRESS_LOCK: &str = "paxoscope/progress/lock";
 
-/// Takes the lock that is needed to save a student's progress, as a suspended window might.
+/// Takes the lock on a student's progress file, like a window that was suspended while saving.
 fn lock_progress(data: &Path) -> fs::File {
     let lock = fs::File::create(data.join(PROGRESS_LOCK)).unwrap();
     lock.lock().unwrap();

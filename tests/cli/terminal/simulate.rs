@@ -1,4 +1,4 @@
-//! `paxoscope simulate` reports its progress, even on input that it would never finish.
+//! `paxoscope simulate` reports its progress, even if the simulation would never finish.
 
 use std::fs;
 use std::io::{BufRead, BufReader};

@@ -306,8 +306,8 @@ fn candidate_actions(world: &World, kind: ActionKind) -> Vec<Action> {
 
 /// Takes `steps` random actions, and returns those that were enabled.
 ///
-/// A uniform choice seldom gets a vote through, so most steps deliver a message of the highest
-/// ballot, and a `p2a` is often followed by an election, which leaves its vote in the minority.
+/// A uniform choice would seldom get a vote through, so most steps deliver a message of the highest
+/// ballot. A `p2a` is often followed by an election, so that only a minority votes for it.
 pub(super) fn take_random_steps(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<String> {
     use ActionKind::{Deliver, Drop, Duplicate, Elect, Propose, Resend, Restart, Submit};
     const ANY: &[ActionKind] =
@@ -370,8 +370,8 @@ fn goals_reached_in(end: &State, start: &State) -> Vec<Goal> {
     goals
 }
 
-/// Returns `goal` with one acceptor left out, or given another acceptor's ballot and a random
-/// command.
+/// Returns a variation of `goal` in which one acceptor is changed. That acceptor is either left
+/// out, or gets another acceptor's ballot and a random command.
 fn variation(goal: &Goal, rng: &mut Rng) -> Goal {
     let Goal::HighestPValues(mut wanted) = goal.clone() else {
         return goal.clone();
@@ -400,8 +400,8 @@ impl OutcomeCounts {
         if goal.is_reached_in(&case.start) {
             return;
         }
-        // A search that can't be exhaustive, as with a bug, must merely not rule the goal out. A
-        // short search is enough to check that.
+        // With a bug, for example, the search can't be exhaustive. All that matters then is that it
+        // doesn't rule the goal out, and a short search is enough to check that.
         let can_be_exhaustive = is_plain_paxos(&case.start);
         let max_steps = if can_be_exhaustive { MAX_STEPS } else { MAX_STEPS / 10 };
         match search_and_replay(&case.start, goal, max_steps) {
@@ -563,8 +563,9 @@ fn successor_fingerprints(run: &SortedRun) -> BTreeSet<Option<u64>> {
     ends
 }
 
-/// Checks that the search may treat runs with equal fingerprints as duplicates: the run in the
-/// lower turn must have every successor that the other has. Returns the number of pairs compared.
+/// Checks that the search may treat runs with equal fingerprints as duplicates. Of two such runs,
+/// the one in the lower turn must have all the successors of the other. Returns the number of pairs
+/// compared.
 fn check_equal_fingerprints(
     start: &State,
     goal: &Goal,

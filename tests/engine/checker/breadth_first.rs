@@ -17,8 +17,8 @@ fn predicate_goal(predicate: &str) -> Goal {
     Goal::Predicate(parse_ron("find", predicate).unwrap())
 }
 
-/// Returns a goal that no state satisfies. It mentions messages in flight, which keeps the search
-/// from pruning any state.
+/// Returns a goal that no state satisfies. The goal mentions messages in flight, so the search
+/// can't prune any state.
 fn unreachable_goal() -> Goal {
     predicate_goal("All([InFlight(p1a), Not(InFlight(p1a))])")
 }
@@ -54,8 +54,8 @@ fn shortest_schedule_length(text: &str, budget: &str, goal: &Goal) -> Option<usi
 
 /// Scenarios and budgets that are small enough for a debug build.
 ///
-/// In none of them can a decision vanish from the cluster. The checker remembers past decisions and
-/// the Stateright model doesn't, so their state counts would differ.
+/// A decision never vanishes from the cluster in these scenarios. If one did, the state counts
+/// would differ, because the checker remembers past decisions and the Stateright model doesn't.
 const SMALL: &[(&str, &str)] = &[
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 1),

@@ -58,7 +58,8 @@ fn naive_search(case: &Case) -> NaiveOutcome {
 }
 
 fn assert_checker_agrees(case: &Case, expected: NaiveOutcome) {
-    // The checker prunes, so the same number of states takes it at least as deep.
+    // The checker prunes, so with the same limit on states it gets at least as deep as the naive
+    // search.
     let has_given_up = matches!(expected, NaiveOutcome::GaveUp { .. });
     let query = Query {
         goal: case.goal.clone(),
@@ -81,8 +82,8 @@ fn assert_checker_agrees(case: &Case, expected: NaiveOutcome) {
     }
 }
 
-/// Checks that `schedule` stays within the budget and, after a round trip through a scenario file,
-/// first reaches the goal with its last action.
+/// Checks that `schedule` stays within the budget, and that it reaches the goal with its last
+/// action and no sooner. The schedule is first written to a scenario file and read back.
 fn assert_schedule_is_valid(case: &Case, schedule: &[Action]) {
     let mut scenario = case.scenario.clone();
     let mut world = case.state.world.clone();

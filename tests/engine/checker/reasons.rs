@@ -81,9 +81,9 @@ fn random_case(seed: u64, acceptors: RangeInclusive<usize>) -> Case {
     }
 }
 
-/// Returns a question about a few ballots near the highest one in use. It seldom gives one ballot
-/// two commands or takes back a vote, because most questions would then fail for those trivial
-/// reasons.
+/// Returns a question about a few ballots near the highest one in use. The question seldom gives
+/// one ballot two commands or takes back a vote. Otherwise most questions would fail for one of
+/// those trivial reasons.
 fn random_question(start: &State, rng: &mut Rng) -> HighestPValues {
     let world = &start.world;
     let highest_round =
@@ -119,8 +119,8 @@ impl Case {
         Goal::HighestPValues(self.wanted.clone())
     }
 
-    /// Returns how many ballots beyond those of the question get votes in `run`, and how many
-    /// restarts `run` has.
+    /// Returns two counts for `run`: the ballots that get votes but aren't in the question, and the
+    /// restarts.
     fn cost(&self, run: &[Action]) -> (usize, usize) {
         let end = final_state(&self.start, run);
         let voted = end.history().votes_in_slot(SLOT);
@@ -242,8 +242,8 @@ impl Case {
         }
     }
 
-    /// Returns `true` if the leader of `ballot` is not active in it even after starting that
-    /// election, resending, and having all the ballot's messages delivered except rejections.
+    /// Returns `true` if the owner of `ballot` can't become active in that ballot. To find out,
+    /// starts the election, resends, and delivers all of the ballot's messages except rejections.
     fn can_never_be_active(&self, ballot: Ballot) -> bool {
         let mut world = self.start.world.clone();
         _ = world.apply(&Action::StartElectionWith(ballot));
@@ -448,7 +448,8 @@ struct OutcomeCounts {
     inconclusive: u64,
 }
 
-/// Fails if a reason or a built run contradicts the search, or too few of its "no"s have a reason.
+/// Fails if a reason or a built run contradicts the search. Also fails if too few of the goals that
+/// the search rules out have a reason.
 fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max_steps: usize) {
     let (mut initial, mut later) = (OutcomeCounts::default(), OutcomeCounts::default());
     for seed in seeds {

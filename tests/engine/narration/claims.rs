@@ -1,5 +1,5 @@
-//! Checks what the narration of a step claims against the step itself: the names it uses, the
-//! numbers it gives, and every sentence with a strong word such as "only" or "ignores".
+//! Checks the narration of a step against the step itself. That covers the names, the numbers, and
+//! every sentence with a strong word such as "only" or "ignores".
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::default_view;
 
-/// Checks every text for `step`.
+/// Checks everything that is written about `step`.
 pub(super) fn check(step: &Step) {
     let involved_names = involved_names(step);
     let narration = narrate_step(&default_view(), step);
@@ -144,7 +144,7 @@ impl TextChecker<'_> {
         }
     }
 
-    /// A leader that becomes active or passive must be mentioned as such.
+    /// Checks that the text says so if a leader becomes active or passive.
     fn check_leadership(&self) {
         let [before, after] =
             [&self.step.before, &self.step.after].map(|state| state.world.leaders());
@@ -230,7 +230,8 @@ fn involved_names(step: &Step) -> BTreeSet<String> {
     }
     if let Some(Message::Progress { .. }) = step.action.envelope().map(|envelope| &envelope.message)
     {
-        // The leader compares the report with those of the other replicas.
+        // The leader compares this replica's report with the others' reports, so all replicas are
+        // involved.
         texts.extend(step.after.world.cluster().replicas().map(|id| id.to_string()));
     }
     if let Some([leader, _]) = receiving_leader_before_and_after(step) {

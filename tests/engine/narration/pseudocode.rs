@@ -25,7 +25,8 @@ fn require(holds: bool, step: &Step, line: &ExecutedLine) {
     assert!(holds, "{line:?} after `{}`", format_action(&step.action, &step.before.world));
 }
 
-/// Returns the first letter of the role whose code the handler `header` is: `L` for a scout's.
+/// Returns the first letter of the role that owns the handler `header`. For a scout's handler, that
+/// is `L`.
 fn role_of(header: &str, step: &Step) -> Option<char> {
     let options = &step.before.world.context().options;
     let has_header =
@@ -165,7 +166,7 @@ fn ballot_text(ballot: Option<Ballot>) -> String {
     ballot.map_or_else(|| "0".to_owned(), |ballot| ballot.to_string())
 }
 
-/// Returns the variables of the pseudocode that handles `envelope`, by name, with their values in
+/// Returns the pseudocode's variables for the handler of `envelope`, as a map from name to value in
 /// `world`.
 fn values_in(world: &World, envelope: &Envelope) -> BTreeMap<&'static str, String> {
     let Envelope { from, to, message } = envelope;

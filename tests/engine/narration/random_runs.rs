@@ -21,7 +21,8 @@ fn narration_is_accurate_and_rarely_exceeds_its_width() {
     let mut lines = Vec::new();
     for step in STEPS.iter() {
         claims::check(step);
-        // Comparing a buggy step with correct Paxos takes a second line.
+        // Skip narrations that compare a buggy step with correct Paxos, because they take a second
+        // line.
         let text = narrate_step(&default_view(), step);
         if !text.contains("In correct Paxos") {
             lines.push(text);

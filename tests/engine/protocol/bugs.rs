@@ -92,7 +92,8 @@ struct Outcome {
     steps: usize,
     steps_until_two_chosen: Option<usize>,
     steps_until_two_decided: Option<usize>,
-    /// The number of the action that first violated each invariant; 0 is the initial state.
+    /// For each invariant, the number of the action that first violated it. The initial state
+    /// counts as 0.
     violations: BTreeMap<Invariant, usize>,
 }
 
@@ -123,7 +124,8 @@ impl Outcome {
         }
     }
 
-    /// Formats as many of the first violations as `expected` lists, in the same notation.
+    /// Formats the first few violations in the notation of `expected`, and as many as `expected`
+    /// lists.
     fn first_violations(&self, expected: &str) -> String {
         let codes: Vec<&str> = expected.split([' ', ',']).collect();
         let mut violations: Vec<_> = self.violations.iter().collect();

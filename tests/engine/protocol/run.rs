@@ -53,8 +53,8 @@ impl Run {
         }
     }
 
-    /// Applies one action or shorthand, such as `phase1 L0 A0`. Returns the message of its syntax
-    /// or precondition error.
+    /// Applies one action or shorthand, such as `phase1 L0 A0`. Returns an error message if the
+    /// line is malformed or the action is not enabled.
     pub(crate) fn try_apply(&mut self, line: &str) -> Result<(), String> {
         let actions = parse_actions(line.trim(), &self.state.world);
         let actions = actions.map_err(|error| error.to_string())?;

@@ -213,7 +213,8 @@ fn schedule_submits_nothing_without_a_quorum() {
     assert_eq!(steps, [""; 0]);
 }
 
-/// Returns `true` if some client reaches a majority through a replica and a leader.
+/// Returns `true` if there is a working path from some client through a replica and a leader to a
+/// majority of the acceptors.
 fn is_available(world: &World) -> bool {
     let cluster = world.cluster();
     let linked = |a: ProcessId, b: ProcessId| world.can_exchange_messages(a, b);
@@ -224,8 +225,8 @@ fn is_available(world: &World) -> bool {
     })
 }
 
-/// Like [`complete_commands`], but restarts any leader that can't make progress and still replies
-/// to pings, because no other leader would take over from it.
+/// Like [`complete_commands`], but restarts any leader that is stuck and still replies to pings. No
+/// other leader would take over from such a leader.
 fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
     let goal = response_count(run.world()) + count;
     for _ in run.world().cluster().leaders() {

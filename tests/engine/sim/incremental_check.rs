@@ -65,7 +65,7 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
         } else {
             schedule.next(&state.world).unwrap()
         };
-        // Sabotage is not always enabled: the client may be down, for example.
+        // Skip a sabotage that is not enabled, for example because its client is down.
         if state.apply(&action).is_err() {
             continue;
         }

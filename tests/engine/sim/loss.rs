@@ -136,8 +136,8 @@ fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
     (after.apply(&action).is_ok() && is_tolerated(&after)).then_some(action)
 }
 
-/// Injects random faults, and heals the network. The nodes that are down then stay down. Every
-/// command must be answered, and performed by every replica that is up.
+/// Injects random faults, and then heals the network without restarting any node. Every command
+/// must be answered, and performed by every replica that is up.
 ///
 /// Returns the number of messages that were lost.
 fn check_every_command_is_performed(seed: u64, is_timed: bool) -> usize {

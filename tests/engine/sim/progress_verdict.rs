@@ -74,8 +74,8 @@ fn decides_another_slot(mut run: Simulation, seconds: u64) -> bool {
     })
 }
 
-/// Has each running client submit a command. Returns `true` if timed mode decides one of those, or
-/// a later one, within `seconds`.
+/// Makes each running client submit a command, and then continues the timed run for `seconds`.
+/// Returns `true` if any command that was submitted since the start of this call gets decided.
 fn decides_new_command(mut run: Simulation, seconds: u64) -> bool {
     let (world, now) = (run.state().world.clone(), run.clock().now());
     for client in world.cluster().clients() {
@@ -92,7 +92,8 @@ fn decides_new_command(mut run: Simulation, seconds: u64) -> bool {
     })
 }
 
-/// Continues `run` in timed mode. An untimed run gets a timeout that even a slow leader meets.
+/// Continues `run` in timed mode. If `run` has no clock yet, it gets one whose timeout is long
+/// enough for a slow leader.
 fn with_clock(run: &RunTree) -> Simulation {
     if let Some(clock) = run.clock() {
         return Simulation::resume(run.state().clone(), clock.clone());

@@ -204,8 +204,8 @@ fn is_any_client_up(world: &World) -> bool {
     world.clients().iter().any(|client| client.up)
 }
 
-/// Returns `true` if `wait` is for the response to a command that a replica has already proposed,
-/// and that replica can still send to the client.
+/// Returns `true` if `wait` is for a response that may still come: a replica has already proposed
+/// the command, and can still send to the client.
 fn has_request_gotten_through(world: &World, wait: &WaitForReply) -> bool {
     world.replicas().iter().any(|replica| {
         let mut proposed = replica.state.proposals.values();
@@ -279,12 +279,13 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let is_request_through = has_request_gotten_through(world, &wait);
     let rival_proposals = proposals_of_rivals(world, wait.waiter);
     // After a lasting wait, service must not resume, though some older commands may be answered.
-    // After any other wait it must resume, unless the continued stall has an explanation.
+    // After any other wait, service must resume, unless there is a diagnosis for the continued
+    // stall.
     run.run_until_just_before(now + Duration::from_secs(40)).unwrap();
     let newly_answered = &answered_commands(&run.state().world) - &answered_before;
     let has_resumed = match (kind, wait.waiter, wait.awaited) {
         // A client that can't send may still get the response to an older command, or to one that
-        // got through before its link was cut. But it gets none to a later command.
+        // got through before its link was cut. But it can't get a response to a later command.
         (Some(_), ProcessId::Client(id), AwaitedReply::Response(command)) => {
             let mut answered = run.state().world.client(id).unwrap().state.responses.keys();
             answered.any(|&other| {

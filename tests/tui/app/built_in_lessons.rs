@@ -90,7 +90,8 @@ fn solve(tui: &mut Tui, solution: &[Action]) {
 fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
     let (mut crashes, mut preemptions) = (0, 0);
     for_sampled_frames(17, |tui| {
-        // A task may count a fault as a move toward its goal, and then `q` would leave the lesson.
+        // Skip tasks. A task may count a fault as a move toward its goal, and then `q` would leave
+        // the lesson.
         if tui.is_in_task() {
             return;
         }

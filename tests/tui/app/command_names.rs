@@ -222,7 +222,8 @@ fn assert_names_are_unique_and_stable(run: &RunTree) {
     }
 }
 
-/// Asserts that each message in flight can be delivered by typing it as it is written on screen.
+/// Asserts that typing a message's on-screen text delivers that message. This is checked for every
+/// message in flight.
 ///
 /// The screen leaves out which request a reply belongs to, so two replies can look the same. Their
 /// text may then select either reply, or fail to parse.

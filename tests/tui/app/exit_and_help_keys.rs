@@ -33,7 +33,8 @@ fn every_screen_shows_its_exit_key() {
 fn help_is_offered_outside_text_fields_and_returns_to_the_same_screen() {
     for (name, open) in EVERY_SCREEN {
         let mut tui = open();
-        // Any key clears the feedback to the previous key, so a screen with a notice won't return.
+        // Any key clears the notice, so a screen with a notice wouldn't look the same after the
+        // help closes.
         let has_notice = tui.app.notice().is_some();
         let text = tui.text();
         let offers_help = !has_text_field(&tui) && !is_help_open(&tui);

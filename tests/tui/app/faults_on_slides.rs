@@ -20,7 +20,7 @@ use crate::{reduced_in_debug_build, sample_in_debug_build};
 /// Keys that open an experiment: two crashes, a partition, a preemption, a duel between two
 /// leaders, and two leaders that want different commands.
 const EXPERIMENT_KEYS: [&str; 6] = ["c enter", "c A 0", "n L 0 A 0 enter", "p enter", "D", "v"];
-/// Enough for a takeover, the decision that follows it, and the response.
+/// Enough steps for a takeover, the decision that follows it, and the response.
 const MAX_STEPS: usize = 40;
 
 /// Returns the replicas, leaders and acceptors named in the narration lines that `is_topic`

@@ -94,7 +94,8 @@ fn opener() -> impl Strategy<Value = Opener> {
     let experiment: Opener = || {
         let mut tui = slide(31, 1);
         tui.press("c A 2");
-        // Without the slides below it, going back from its start doesn't close the experiment.
+        // Reopen the experiment on its own, without the slides. Going back from its start then
+        // doesn't close it.
         tui.reopen();
         tui
     };
@@ -173,8 +174,8 @@ fn is_timed(tui: &Tui) -> bool {
     tui.run_tree().clock().is_some()
 }
 
-/// Presses Home, and then Space once for each step of the current branch, except that it stops
-/// before a step whose number is in `undone`. Asserts that each Space takes the recorded step.
+/// Presses Home, and then Space once for each step of the current branch. Stops early at the first
+/// step whose number is in `undone`. Asserts that each Space takes the recorded step.
 fn assert_replays(tui: &mut Tui, undone: &BTreeSet<u32>) {
     let run = tui.press("home").run_tree().clone();
     for step in run.step_number() + 1..=run.length_including_steps_ahead() {
@@ -187,8 +188,8 @@ fn assert_replays(tui: &mut Tui, undone: &BTreeSet<u32>) {
     assert_eq!(current_branch(tui.run_tree()), current_branch(&run));
 }
 
-/// Sends `input`, and updates `undone`: the numbers of the steps ahead that belong to a change that
-/// `←` has undone.
+/// Sends `input`, and updates `undone`. That set holds the numbers of the steps ahead that `←` has
+/// undone as part of a change.
 fn send_and_track_undone(tui: &mut Tui, input: &Input, undone: &mut BTreeSet<u32>) {
     let old = tui.run_tree().clone();
     send(tui, input);
@@ -220,7 +221,8 @@ proptest! {
     ) {
         let mut tui = open();
         let mut undone = BTreeSet::new();
-        // Home alone would keep a timing that was set at the first step, so leave that step.
+        // End with `→` to move off the current step. If the timing was set at the first step, Home
+        // alone would keep it.
         for input in inputs.iter().chain([&Input::Keys("right")]) {
             send_and_track_undone(&mut tui, input, &mut undone);
         }
@@ -290,8 +292,8 @@ proptest! {
                 continue;
             }
             prop_assert_eq!(tui.press("right").run_tree().current_node_id(), node);
-            // If there are steps ahead, moving away from a step discards a new timing that no step
-            // has used yet.
+            // Timed mode may differ if there are steps ahead. In that case, moving away from a step
+            // discards a new timing that no step has used yet.
             prop_assert!(is_timed(&tui) == was_timed || tui.run_tree().steps_ahead() > 0);
         }
     }
@@ -435,8 +437,8 @@ fn count_harmless_refusals(tui: &mut Tui, keys: &str) -> usize {
     refusals
 }
 
-/// After random input, these keys may all succeed. This test makes sure that there is a case in
-/// which they are refused.
+/// After random input, these keys may all succeed. This test makes sure that each of them is
+/// refused in at least one case.
 #[test]
 fn keys_that_fail_late_are_refused_in_a_new_sandbox() {
     for keys in keys_that_fail_late() {

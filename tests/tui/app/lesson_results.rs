@@ -75,8 +75,8 @@ fn is_labeled_as_revealing(app: &App, key: Key) -> bool {
     hints.iter().find(names_key).is_some_and(|hint| hint.label.starts_with("show"))
 }
 
-/// Presses random keys in `lesson`, and returns the pages on which a key revealed something before
-/// the student had answered or solved them.
+/// Presses random keys in the open lesson. Returns the pages on which a key revealed an answer or a
+/// solution before the student had found it.
 fn pages_revealed_by_random_keys(tui: &mut Tui, rng: &mut Rng) -> BTreeSet<usize> {
     const KEYS: &str = "> > > < left left left page-up right space page-down H H z 1 2 3 end";
     let keys: Vec<Key> = KEYS.split(' ').map(|key| key.parse().unwrap()).collect();

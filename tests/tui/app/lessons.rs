@@ -360,7 +360,7 @@ fn starting_a_finished_lesson_over_keeps_the_saved_work() {
     tui.press("page-up end");
     let finished = tui.saved_progress();
     assert_eq!(finished.solutions.len(), 1);
-    // The new save must repeat the old work: on a full disk, earlier saves are still waiting to be
+    // The new save must include the old work. On a full disk, earlier saves are still waiting to be
     // written, and this save replaces them.
     let again = reopen(finished.clone()).press("space").saved_progress();
     assert_eq!(again.solutions, finished.solutions);

@@ -79,8 +79,8 @@ fn screen_points_out_a_replica_that_has_unknowingly_missed_a_decision() {
     let mut tui = sandbox_after("elect L0; crash R1; put k a; deliver all; restart R1; wait");
     tui.shows("R1 missed slot 1's decision, and will notice");
 
-    // No note appears if R1 is still cut off, since a later command can't reveal the gap to it, or
-    // if its decision is only held and will still arrive.
+    // No note appears in two cases. If R1 is still cut off, a later command can't reveal the gap to
+    // it. If its decision is only held, the decision will still arrive.
     for actions in [
         "partition R1; put k a; deliver all; wait",
         "propose L0 1 put k a; phase2 L0 A0 A1; crash R1; deliver all; partition R1; restart R1; wait",

@@ -400,8 +400,8 @@ fn invalid_question_gets_an_error_with_an_example() {
     }
 }
 
-/// Checks that each bug's counterexample is found in at most the given number of steps, starting
-/// after the proposals and requests with which its scenario opens.
+/// Checks that each bug's counterexample is found in at most the given number of steps. The search
+/// starts after the scenario's opening proposals and requests.
 fn assert_counterexamples_are_found(bugs: &[(&str, u32)]) {
     for &(name, max_steps) in bugs {
         let text = std::fs::read_to_string(format!("assets/counterexamples/{name}.ron")).unwrap();

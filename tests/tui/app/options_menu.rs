@@ -15,7 +15,8 @@ use crate::common::screen::Tui;
 use crate::common::strategies::cases;
 use crate::tui::fixtures::{Opener, sandbox, sandbox_after, scenario_with, slide};
 
-/// A run whose settings the menu could not have made, as from a file or from flags.
+/// Returns a run with settings that the menu doesn't offer. Such settings can come from a file or
+/// from flags.
 fn unusual_run() -> Tui {
     let cluster = Cluster { acceptors: 11, leaders: 7, standby: 1, ..Cluster::default() };
     let options = ProtocolOptions {

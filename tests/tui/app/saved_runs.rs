@@ -23,8 +23,8 @@ fn reopen_newest(tui: &mut Tui) -> &mut Tui {
     tui.click_on("Saved runs").press("enter")
 }
 
-/// Returns the rows of the screen without what may differ once a run is reopened outside its
-/// lesson: the first row, the last row, and the digits that number the messages.
+/// Returns the rows of the screen, minus the first row, the last row and the messages' digits.
+/// Those parts may differ once a run is reopened outside its lesson.
 fn screen_body(tui: &Tui) -> Vec<String> {
     let mut screen = DrawnScreen::of(tui);
     let labels = screen.labels().map(|(_, area)| area.as_position());
@@ -43,7 +43,7 @@ fn reopened_experiment_has_the_picture_that_it_was_left_with() {
         assert!(tui.is_in_experiment());
         assert_eq!(screen_body(reopen_newest(&mut tui)), before_closing);
 
-        // Saving it again keeps the picture too.
+        // The picture also survives another change and a second save.
         let before_closing = screen_body(tui.press("c A 1"));
         assert_eq!(screen_body(reopen_newest(&mut tui)), before_closing);
     }

@@ -134,7 +134,7 @@ fn command_b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
     }
 }
 
-/// Follows the speaker notes of slide 32, from each of its frames.
+/// Follows the speaker notes of slide 32, starting from each of the slide's frames.
 #[test]
 fn preemption_on_slide_32_gets_a_chosen_at_first_and_b_one_click_later() {
     for (keys, log) in [("", "A"), ("page-down", "B")] {

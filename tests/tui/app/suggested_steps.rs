@@ -66,8 +66,8 @@ fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
     crate::assert_default_seeds_cover(longest_queue > 2, longest_queue);
 }
 
-/// Presses Space until L1 wins. If the narration then mentions a report, asserts that the p1b just
-/// delivered has that vote, and returns `true`.
+/// Presses Space until L1 wins. If the narration then mentions a reported vote, asserts that the
+/// last p1b contains that vote, and returns `true`.
 fn assert_winning_p1b_has_the_narrated_vote(tui: &mut Tui) -> bool {
     let screen = tui.press_until("space", 60, |tui| tui.is_active(1)).text();
     let sentence = screen.lines().find(|line| line.starts_with(" Last:")).unwrap();

@@ -86,7 +86,8 @@ fn hint_undoes_a_mistake_so_that_it_can_be_followed() {
 
 #[test]
 fn showing_a_step_says_so_if_it_starts_the_task_over() {
-    // No search tries `propose`, so the only known solution is the author's, from the start.
+    // The search never tries `propose`. The only known solution is therefore the author's, which
+    // has to be played from the start.
     let mut tui = Tui::pages(
         r#"Page(title: "T", say: "S", setup: ["elect L0"], kind: Task(
             goal: Proposal("L0", 1, _), allow: [deliver, propose], hints: ["H"],

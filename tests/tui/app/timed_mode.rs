@@ -129,7 +129,7 @@ fn stepping_back_rewinds_the_clock_and_playing_repeats_the_run() {
     assert_eq!(clock(&tui).now(), time);
     assert!(tui.is_up("L0") && tui.is_up("L1"));
 
-    // Autoplay alone would leave out the crash that was just undone.
+    // Press `→` first to redo the crash. Autoplay would skip it, because it was just undone.
     play_for_seconds(tui.press("right g"), 4).enter("j", &end.to_string());
     assert_eq!((tui.world(), clock(&tui).now()), (&world, end_time));
 }

@@ -33,7 +33,8 @@ fn plural(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
-/// Returns what a caption may say about each quorum that a leader in `run` is still waiting for.
+/// Returns the sentences that a caption may use for the incomplete quorums in `run`, one for each
+/// scout and commander.
 fn missing_quorum_sentences(original: &RunTree, run: &RunTree) -> Vec<String> {
     let world = run.world();
     let [old, new] = [original, run].map(|run| run.world().cluster().acceptors / 2 + 1);
@@ -254,7 +255,8 @@ fn replay_with_five_acceptors_ends_on_the_same_step_and_leaves_no_stale_messages
         let original = frame.run.world().network();
         for (envelope, copies) in run.world().network().messages_with_copy_counts() {
             let mut old = original.messages_with_copy_counts();
-            // The quorum that the last step completes may not need the reply of a new acceptor.
+            // If the last step completes a quorum, a new acceptor's reply may not be needed and may
+            // stay in flight.
             let last = run.last_action().and_then(Action::envelope);
             let is_surplus = last.is_some_and(|last| last.message == envelope.message);
             assert!(
@@ -430,7 +432,8 @@ fn options_cannot_be_opened_in_a_task() {
     assert!(tui.app.overlay().is_none());
 }
 
-/// Returns the caption after `keys` in a sandbox of `cluster`, in which L0 has got A chosen.
+/// Returns the caption after pressing `keys`. The keys are pressed in a sandbox of `cluster` in
+/// which L0 has already gotten A chosen.
 fn caption_after(cluster: Cluster, keys: &str) -> String {
     let mut tui = Tui::sandbox(cluster);
     tui.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1; elect L1");

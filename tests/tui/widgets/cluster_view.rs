@@ -173,7 +173,8 @@ impl Votes {
     }
 }
 
-/// Asserts that the box of `process` lists consecutive `entries`, and counts the rest.
+/// Asserts that the box of `process` shows a consecutive part of `entries`, with counts such as
+/// `+2` for the entries that it leaves out.
 fn assert_list_shown(screen: &DrawnScreen, process: ProcessId, field: &str, entries: &[String]) {
     let mut contents =
         screen.box_contents(process).replace("more,", "").replace("more]", "]").replace(",+", "+");

@@ -28,8 +28,8 @@ struct Expected {
     title: String,
     /// The frame's text and its question's choices, without Markdown.
     paragraphs: Vec<String>,
-    /// What the last step changed in the processes that are drawn, if the frame describes that
-    /// step.
+    /// The changes that the last step made to the drawn processes. Empty unless the frame describes
+    /// that step.
     changes: Vec<Change>,
     /// Whether the processes are drawn as boxes, and not replaced by a sequence diagram or the
     /// costs.
@@ -88,7 +88,7 @@ impl Expected {
             rest = after;
         }
         for changes in self.changes.chunk_by(|left, right| left.process == right.process) {
-            // A page may leave out fields, but not all that the step changed.
+            // A page may leave out some of the changed fields, but not all of them.
             let lists_none = changes.iter().all(|change| !change.is_listed && !change.is_in_panel);
             let missing =
                 changes.iter().filter(|change| lists_none || change.is_listed && !shows(change));
@@ -160,8 +160,8 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
 }
 
 impl Change {
-    /// Returns `true` if the entry follows the name of its field in `text`. Where `text` has no
-    /// room for the name, the entry may be anywhere.
+    /// Returns `true` if the entry follows the name of its field in `text`. If `text` doesn't have
+    /// the field's name, the entry may be anywhere.
     fn is_in(&self, text: &str) -> bool {
         let text = without_whitespace(text);
         let rest = text.split_once(self.field.name()).map_or(text.as_str(), |(_, rest)| rest);
@@ -222,8 +222,8 @@ fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
             printed.clear();
         }
         printed += answers.next().unwrap();
-        // Look for each text separately. Line mode prints the feedback on an answer first, so its
-        // order differs from the screen's.
+        // Look for each paragraph separately. Line mode prints the feedback on an answer first, so
+        // its order differs from the screen's.
         let texts = [&expected.title].into_iter().chain(&expected.paragraphs);
         let text = texts.filter(|text| printed.contains(text.as_str())).join("\n");
         let found = expected.problems(&text, |change| {

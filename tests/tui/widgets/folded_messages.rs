@@ -19,8 +19,8 @@ use crate::tui::fixtures::{
 };
 use crate::{reduced_in_debug_build, scaled_case_count};
 
-/// Opens a sandbox in which three p1a messages wait at each acceptor. It ends with an unrelated
-/// crash, because the messages that the last step sent would keep their labels.
+/// Opens a sandbox in which three p1a messages wait at each acceptor. The last step is an unrelated
+/// crash. Otherwise the messages sent by the last step would keep their labels.
 fn crowd() -> Tui {
     sandbox_after("elect L0; elect L1; elect L0; crash R1")
 }
@@ -108,8 +108,9 @@ fn after_a_rejection_in_a_duel_only_the_new_messages_have_labels() {
     assert!(labeled.eq(expected), "{screen}");
 }
 
-/// Asserts that each message that waits at an acceptor has a label or a dot above that acceptor, or
-/// is part of a count such as `+7` there, and that no message is drawn over another.
+/// Asserts that no message is drawn over another, and that each message waiting at an acceptor is
+/// shown above that acceptor. It may appear as a label, as a dot, or as part of a count such as
+/// `+7`.
 fn assert_no_message_vanishes(tui: &Tui) {
     let (screen, scene) = (DrawnScreen::of(tui), tui.scene());
     let drawn = screen.labels().chain(screen.dots()).collect_vec();

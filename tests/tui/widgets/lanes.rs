@@ -133,8 +133,8 @@ fn assert_delivery_touches_no_other_message(screen: &DrawnScreen) {
     }
 }
 
-/// Asserts that no held message has a label or is beyond a wall from its sender. Returns the number
-/// of dots whose link is cut.
+/// Asserts that no held message has a label, and that no held message is drawn across a wall from
+/// its sender. Returns the number of dots whose link is cut.
 fn assert_held_messages_are_dots_on_their_senders_side(screen: &DrawnScreen, tui: &Tui) -> usize {
     let world = tui.world();
     let is_held = |envelope: &Envelope| world.is_held(envelope);
@@ -287,8 +287,8 @@ fn delivered_message_touches_no_other_in_a_lesson() {
     });
 }
 
-/// Presses Space `presses` times, and returns the screens before and after each *jump*: a step that
-/// changes the row of a label without having sent or delivered that message.
+/// Presses Space `presses` times, and returns the screens before and after each *jump*. A jump is a
+/// step that moves a label to another row although it neither sent nor delivered that message.
 fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
     let places = |screen: &DrawnScreen| -> BTreeMap<Envelope, u16> {
         screen.labels().map(|(envelope, area)| (envelope.clone(), area.y)).collect()
@@ -296,8 +296,8 @@ fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
     let mut label_jumps = Vec::new();
     for _ in 0..presses {
         let before = DrawnScreen::of(tui);
-        // The p1b that wins an election takes up a row. The labels of the p2a messages that it
-        // caused may move up once it is gone.
+        // The p1b that wins an election takes up a row. Once its label is gone, the labels of the
+        // resulting p2a messages may move up.
         let is_win = |step: &&Step| matches!(Milestone::of(step), Some(Milestone::Elected(_)));
         let win = tui.run_tree().last_step().filter(is_win);
         let fan = win.into_iter().flat_map(Step::sent_messages).cloned().collect_vec();

@@ -34,13 +34,13 @@ fn last_delivery(tui: &Tui) -> Option<&Envelope> {
     }
 }
 
-/// Returns the number of messages that have neither a label that can be clicked nor a dot: the
-/// counts such as `+7`, and each `⊘` of a lost message.
+/// Returns the number of messages that are only counted, and have no clickable label or dot. This
+/// adds up the counts such as `+7` and the `⊘` marks of lost messages.
 fn counted_messages(screen: &DrawnScreen) -> usize {
     let is_label = |at: &Position| screen.labels().any(|(_, area)| area.contains(*at));
     let mut sum = 0;
     for row in screen.cluster_area().rows() {
-        // The `+2` inside a box counts the entries that a list leaves out.
+        // Skip the boxes. A `+2` inside a box counts hidden entries of a list, and not messages.
         let cells = row.positions().filter(|at| !is_label(at) && screen.node_at(*at).is_none());
         let text: String = cells.map(|at| screen.buf[at].symbol()).collect();
         for (index, mark) in text.match_indices(['+', '⊘']) {
@@ -57,8 +57,8 @@ fn counted_messages(screen: &DrawnScreen) -> usize {
     sum
 }
 
-/// Returns how many more messages than labels there are. The label `p2a(0.1) slots 1, 3–4` stands
-/// for three messages, so it adds two.
+/// Returns the number of extra messages in shared labels. For example, `p2a(0.1) slots 1, 3–4`
+/// stands for three messages, so it adds two.
 fn extra_messages_in_shared_labels(screen: &DrawnScreen) -> usize {
     let rows = screen.cluster_area().rows().map(|row| screen.text_in(row));
     let text = rows.collect::<Vec<_>>().join("\n");
@@ -86,8 +86,9 @@ fn extra_messages_in_shared_labels(screen: &DrawnScreen) -> usize {
 /// Returns how many messages are in labels, dots and counts. Asserts that together they are the
 /// messages in flight and those that the last step lost.
 ///
-/// A lost message is never drawn as a dot, because it would then seem to be in flight. It is left
-/// out if other labels leave no room for it, but it must then appear on a larger screen.
+/// A lost message is never drawn as a dot, because it would then seem to be in flight. If other
+/// labels take up all the room, a lost message may be left out. It must then appear on a larger
+/// screen.
 fn account_for_messages(tui: &Tui) -> [usize; 3] {
     let screen = DrawnScreen::of(tui);
     let parts = [

@@ -30,7 +30,8 @@ const GAP: &str = r#"setup: [
     "deliver L0>R1 decision(1); deliver L0>R1 decision(2); deliver L0>R1 decision(3)",
 ]"#;
 
-/// Opens a page with the strip of [`GAP`], with the panel's `details` and the `rest` of its fields.
+/// Opens a page that shows the strip for [`GAP`]. `details` configures the panel, and `rest` holds
+/// the page's other fields.
 fn strip_page(details: &str, rest: &str) -> Tui {
     Tui::pages(&format!(
         r#"Page(title: "T", say: "S", shows: ["chosen"], panels: [log({details})], {GAP}, {rest})"#
@@ -100,8 +101,8 @@ fn no_line_of_code_that_must_have_run_is_shown_as_skipped() {
             let step = state.step(schedule.next(&state.world).unwrap()).unwrap();
             let code = executed_handlers(&ViewOptions::default(), &step);
             for (above, line) in code.iter().zip(code.iter().skip(1)) {
-                // After a line that ran, the next line must run too if it is at the same level and
-                // not an `else`, or if it starts the body of a condition that held.
+                // If a line ran, the next line must run too in two cases: it is at the same level
+                // and is not an `else`, or it starts the body of a condition that held.
                 let is_unconditional = indentation(line) == indentation(above)
                     && !line.is_header
                     && !line.text.trim_start().starts_with("else");

@@ -192,7 +192,8 @@ fn check_where_arrows_start(tui: &Tui, first_step: u32) {
             let symbol = cells[(tail.x + 1, tail.y)].symbol();
             assert!(starts.contains(symbol), "rows {} to {}:\n{text}", tail.y, head.y);
         }
-        // An arrow that only crosses a delay line must not seem to start it.
+        // This step put nothing in flight, so a delay line must not seem to start here. The arrow
+        // may only cross such a line.
         if step.messages_put_in_flight().next().is_none() {
             let symbol = cells[(head.x + 1, head.y)].symbol();
             assert!(!"┬┼".contains(symbol), "row {}:\n{text}", head.y);

@@ -227,8 +227,8 @@ fn client_box(screen: &DrawnScreen, client: ProcessId) -> Option<Rect> {
     Some(Rect::new(x, y, right + 1 - x, 3))
 }
 
-/// Asserts that connected lines join exactly the senders and receivers of the labels on them, and
-/// that those messages go in the same direction and share a sender or a receiver. Returns the
+/// Asserts that each set of connected lines joins exactly the senders and receivers of its labels.
+/// Those messages must also go in the same direction, and share a sender or a receiver. Returns the
 /// messages on wires.
 pub(super) fn assert_wires_are_true(tui: &Tui) -> Vec<Envelope> {
     if !DrawnScreen::of(tui).nodes().any(|(_, area)| area.height > 1) {
@@ -332,9 +332,9 @@ fn leftover_messages_do_not_cost_a_new_leader_its_fan() {
     }
 }
 
-/// Presses the keys of one of the `stories` in a random state, on a screen of a random size of at
-/// least 100x30. Then steps through the run, and calls `check` at each step with the messages that
-/// have a wire.
+/// Opens a sandbox on a screen of a random size, at least 100x30, and takes a random number of
+/// steps. Then presses the keys of one of the `stories` and steps through the run. At each step,
+/// calls `check` with the messages that have a wire.
 fn play_at_random_size(seed: u64, stories: &[&str], mut check: impl FnMut(&Tui, &[Envelope])) {
     let mut rng = Rng::new(seed);
     let mut pick = |range: std::ops::RangeInclusive<u16>| *rng.pick(&range.collect_vec()).unwrap();
