@@ -90,8 +90,8 @@ impl Animator {
         })
     }
 
-    /// Returns the motion of the messages that the last step sent. Returns `None` until they start
-    /// to leave their sender.
+    /// Returns the motion of the messages that the last step sent. Returns `None` if they haven't
+    /// started to leave their sender, or if no animation is running.
     pub(super) fn leaving_motion(&self) -> Option<Motion<'static>> {
         let elapsed = self.now.checked_sub(self.animation.as_ref()?.arrival)?;
         let progress = elapsed.div_duration_f32(DEPARTURE_TIME);

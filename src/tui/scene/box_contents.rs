@@ -353,8 +353,8 @@ fn pmax_wordings(view: &ViewOptions, step: &Step) -> Option<Vec<String>> {
 }
 
 /// Describes how pmax chose between votes for different commands, as in
-/// `⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩`. The longer versions list every losing vote, and the shorter
-/// ones only the closest rival.
+/// `⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩`. The longer versions list every losing vote. The shorter
+/// versions name only the highest vote for a different command.
 ///
 /// Returns `None` unless phase 1 reported votes in exactly one slot, and those votes disagree.
 fn vote_comparison_wordings(

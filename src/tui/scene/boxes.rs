@@ -211,8 +211,8 @@ fn badge(state: &State, process: ProcessId) -> Option<NodeBadge> {
         return Some(NodeBadge::Crashed);
     }
     let role_badge = role_badge(state, process);
-    // "Slow" replaces any role badge except "preempted" and "conflict". Replacing "active" loses
-    // nothing, because the leader's border also shows that it is active.
+    // "Slow" replaces any role badge except "preempted" and "conflict". An active leader is still
+    // recognizable without its badge, because its title has a colored background.
     let is_alarming = matches!(role_badge, Some(NodeBadge::Preempted | NodeBadge::Conflict));
     if world.is_slow(process) && !is_alarming {
         return Some(NodeBadge::Slow);

@@ -77,7 +77,7 @@ pub struct ClusterPicture<'a> {
     /// Whether the picture includes details, such as the clients' operations. If room is short,
     /// such a picture may leave out minor fields and the clients' boxes.
     pub shows_details: bool,
-    /// One picture for each step of a lesson's page, built from the frame's
+    /// The pictures that a lesson's page goes through, one for each of the frame's
     /// [runs](crate::lesson::LessonFrame::runs_for_layout). The layout makes room for all of these
     /// pictures, so that no box moves from step to step. Empty in the sandbox.
     pub pictures_of_all_page_steps: Vec<Self>,

@@ -22,7 +22,7 @@ use crate::tui::app::{
 /// The usual number of columns between two hints.
 const USUAL_GAP: u16 = 2;
 const MAX_GAP: u16 = 3;
-/// The minimum row width at which hints always stay [`USUAL_GAP`] apart. In a narrower row, they
+/// The minimum row width at which hints stay at least [`USUAL_GAP`] apart. In a narrower row, they
 /// may be a single column apart.
 const MIN_WIDTH_FOR_USUAL_GAP: u16 = 98;
 

@@ -154,7 +154,7 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     hints
 }
 
-/// Returns a key for each kind of move that the open task currently allows, except deliveries.
+/// Returns the keys of the moves that the open task currently allows, except deliveries.
 fn allowed_moves(scene_input: &SceneInput<'_>) -> impl Iterator<Item = KeyHint> {
     TARGETED_COMMANDS
         .iter()

@@ -588,8 +588,8 @@ impl MessageLabel<'_> {
                 None => NEUTRAL_FILL,
             },
             (_, MessageState::JustLost) => FAULT,
-            // In free play, bold text without a colored background marks the next message. So don't
-            // make any other rejection bold.
+            // In free play, bold text without a colored background marks the next message, so a
+            // rejection is bold there only if it is next.
             _ if is_rejection && self.picture.mode.is_free_play() && !self.message.is_next => color,
             _ if is_rejection => color.patch(BOLD),
             (_, MessageState::JustDelivered) => color,

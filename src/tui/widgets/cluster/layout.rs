@@ -23,7 +23,7 @@
 //! every step of the page. If the rule above leaves any of them too short, the rows are handed out
 //! again, in this order:
 //!
-//! 1. Rows for the labels of the user's initial choices in a question or a task.
+//! 1. Rows for the messages that the user can choose from when a question or a task opens.
 //! 2. The needed heights.
 //! 3. Rows for the clients, if the picture shows them and [doesn't show
 //!    details](ClusterPicture::shows_details).
@@ -58,8 +58,8 @@ pub(in crate::tui::widgets) const MAX_BOX_WIDTH: u16 = 44;
 const SPARE_ROWS_PER_EXTRA_LIST_ROW: u16 = 8;
 /// A lane grows to at most this multiple of its comfortable height.
 const MAX_LANE_GROWTH_FACTOR: u16 = 3;
-/// The maximum height of the top lane when no clients are drawn. Without clients, no wire crosses
-/// that lane, so it needs few rows.
+/// If no clients are drawn, the top lane takes leftover rows only up to this height. Without
+/// clients, no wire crosses that lane, so it needs few rows.
 const MAX_TOP_LANE_ROWS: u16 = 3;
 const WALL_WIDTH: u16 = 3;
 const GRID_MARGIN: Margin = Margin::new(1, 0);

@@ -219,7 +219,7 @@ fn draw_client(
 }
 
 /// Returns the text that follows a client's command. The result of a ticket purchase gets a colored
-/// background, because one lesson is about which client gets the ticket.
+/// background, so that the reader of a lesson can see which client got the ticket.
 fn client_status(notation: Notation, client: &ClientView<'_>) -> Span<'static> {
     if !client.is_up {
         return Span::styled("crashed", BOLD);

@@ -152,9 +152,10 @@ struct RunScreen<'a> {
     scene: &'a Scene<'a>,
     panel: PanelPlace,
     panel_state: PanelState,
-    /// Whether a page shows a sequence diagram and the screen is shorter than the standard size.
-    /// The diagram then also gets the rows that the narration and the text don't use. Without those
-    /// rows, it would have no room for the brackets that mark the phases.
+    /// Whether a page shows a sequence diagram or a table of costs on a screen that is shorter than
+    /// the standard size. That content then also gets the rows that the narration and the text
+    /// don't use. Without those rows, a diagram would have no room for the brackets that mark the
+    /// phases.
     is_diagram_cramped: bool,
 }
 

@@ -394,7 +394,8 @@ impl<'a> LabeledDiagram<'a> {
         }
     }
 
-    /// Returns the phase and the ballot that `entry` belongs to, or `None` for a late reply.
+    /// Returns the phase and the ballot that `entry` belongs to. Returns `None` for a late reply,
+    /// and for anything other than a message of phase 1 or phase 2.
     fn phase_of(&self, entry: &DiagramEntry<'_>) -> Option<(Phase, Ballot)> {
         let envelope = *entry.messages().first()?;
         if has_only_late_replies(self.lifelines.run_view, entry) {

@@ -171,9 +171,9 @@ fn is_at_stop(run: &RunTree) -> bool {
         || has_just_filled_logs(run)
 }
 
-/// Returns `true` if the logs have just caught up: the last step made a replica's log grow, and no
-/// new decision is left to deliver to any replica. Always returns `false` in timed mode, where
-/// commands overlap.
+/// Returns `true` if the last step made a replica's log grow, and no new decision can now be
+/// delivered to any replica. A decision that is held, for example by a partition, doesn't count.
+/// Always returns `false` in timed mode, where commands overlap.
 fn has_just_filled_logs(run: &RunTree) -> bool {
     let (Some(step), None) = (run.last_step(), run.clock()) else {
         return false;
