@@ -36,9 +36,9 @@ impl Goal {
         }
     }
 
-    /// For a goal such as "A is chosen for slot 2", checks whether a different command is already
-    /// chosen for that slot. If so, returns the slot and that command. In correct Paxos, the goal
-    /// is then unreachable.
+    /// For a goal such as "A is chosen for slot 2", returns the slot and the other command that is
+    /// already chosen for it, if there is one. In correct Paxos, the goal is then unreachable.
+    /// Returns `None` if the options or any step so far deviate from correct Paxos.
     pub(super) fn other_chosen_command(&self, start: &State) -> Option<(Slot, CommandId)> {
         let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(name))) = *self
         else {
@@ -53,9 +53,10 @@ impl Goal {
     /// For a goal such as "A is chosen for slot 2", returns A if it will never be proposed for that
     /// slot, which makes the goal unreachable.
     ///
-    /// In correct Paxos, two conditions together guarantee this. First, every replica has performed
-    /// A and cached its result. Second, no leader, message or past commander has A for that slot. A
-    /// [`BallotSearch`](super::BallotSearch) would overlook this, because it hands commands
+    /// In correct Paxos, three conditions together guarantee this. First, replicas answer a
+    /// repeated request from their cache. Second, every replica has performed A, and no longer has
+    /// it in `requests` or `proposals`. Third, no leader, message or past commander has A for that
+    /// slot. A [`BallotSearch`](super::BallotSearch) would overlook this, because it hands commands
     /// directly to the leaders.
     pub fn command_never_proposed_again(&self, start: &State) -> Option<CommandId> {
         let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(name))) = *self

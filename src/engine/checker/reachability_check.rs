@@ -36,7 +36,7 @@ pub enum Verdict {
     /// No run reaches the goal as long as all these outages last.
     NoDuringOutages(Vec<Outage>),
     /// The search found a run, but had to give this leader a proposal directly. No running replica
-    /// could have sent that proposal, so the run proves nothing.
+    /// could have sent that proposal at that point, so the run proves nothing.
     InconclusiveWithoutReplica(LeaderId),
     /// The search saw this many states, but not all. See [`ReachabilityCheck`] for its limits.
     Inconclusive(usize),
@@ -201,7 +201,7 @@ fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId>
 /// lose more messages, and the search gets the same effect by not delivering them.
 #[derive(Debug)]
 struct OutageDiagnosis {
-    /// The starting state, with the outages repaired that have turned out to be irrelevant. The
+    /// The starting state, after repairing each outage that has turned out to be irrelevant. The
     /// goal is still unreachable from this state.
     state: State,
     blocking_outages: Vec<Outage>,
@@ -281,8 +281,8 @@ fn after_repair(state: &State, outage: Outage) -> State {
     repaired
 }
 
-/// The command that a new leader must propose for the first slot. The leader's ballot is assumed to
-/// be higher than every ballot with a vote.
+/// What a new leader may propose for the first slot, depending on which acceptors it hears from.
+/// The leader's ballot is assumed to be higher than every ballot with a vote.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NextProposal {
     /// The acceptors from which the leader is assumed to get its quorum.

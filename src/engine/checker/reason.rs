@@ -429,9 +429,9 @@ impl ReasonFinder<'_> {
             self.leader_may_use(ballot)
                 && !self.is_too_many_to_miss(self.refusers_of(ballot).count())
         };
-        // The scan stops at a leader's first ballot that is not open, because that leader's lower
-        // ballots aren't open either. The exception is the leader's current ballot, which is
-        // checked separately.
+        // Scan each leader's ballots from highest to lowest. Stop at the first one that is not
+        // open, because that leader's lower ballots aren't open either. The exception is the
+        // leader's current ballot, which is checked separately.
         let ballots_of = move |leader: LeaderId| {
             let current = self.world().leader_state(leader).ballot_num;
             let descending = (0..=high.seqnum).rev();

@@ -87,7 +87,7 @@ enum CommandSource {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct StateBetweenBallots {
     /// The last votes that acceptors would report in a `p1b`, highest ballot first. A vote is left
-    /// out if every phase 1 quorum would report one of the higher votes.
+    /// out if every phase 1 quorum would report one of the votes that are listed before it.
     reports: Vec<(AcceptorId, CommandId)>,
     /// The proposal of each leader that has one. The map is empty once every quorum reports a vote,
     /// because a reported command overrides a leader's own proposal.

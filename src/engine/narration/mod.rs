@@ -4,8 +4,8 @@
 //! - A step's *narration* says what happened: `A0 accepts ⟨0.0, 1, A⟩.`
 //! - Its *summary* is a few words for the list of events: `L0 decides A for slot 1`.
 //! - A *note* adds background, such as the messages that a machine missed while it was down.
-//! - Some functions return several versions of the same text, from longest to shortest. The screen
-//!   uses the first one that fits.
+//! - Some functions return *wordings*: several versions of the same text, from longest to shortest.
+//!   The screen uses the first one that fits.
 //!
 //! The functions here are pure, and draw nothing. Most take a [`State`](crate::engine::sim::State)
 //! or a [`Step`](crate::engine::sim::Step), and the [`ViewOptions`]. All text uses the notation of

@@ -339,8 +339,8 @@ pub enum BugGroup {
 impl Bug {
     /// Returns a sentence about what can go wrong with this bug.
     pub const fn harm(self) -> &'static str {
-        // This bug needs state reduction. An acceptor that keeps all its votes would still report
-        // the vote in the higher ballot.
+        // `AcceptNoRaise` breaks agreement only with state reduction. An acceptor that keeps all
+        // its votes would still report the vote in the higher ballot.
         if matches!(self, Self::AcceptNoRaise) {
             return "With state reduction, two different commands can be decided for one slot.";
         }

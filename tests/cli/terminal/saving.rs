@@ -274,7 +274,7 @@ fn idle_window_does_not_overwrite_progress() {
 
 const PROGRESS_LOCK: &str = "paxoscope/progress/lock";
 
-/// Takes the lock on a student's progress file, like a window that was suspended while saving.
+/// Takes the lock that guards all progress files, like a window that was suspended while saving.
 fn lock_progress(data: &Path) -> fs::File {
     let lock = fs::File::create(data.join(PROGRESS_LOCK)).unwrap();
     lock.lock().unwrap();

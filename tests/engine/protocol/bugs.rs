@@ -124,8 +124,8 @@ impl Outcome {
         }
     }
 
-    /// Formats the first few violations in the notation of `expected`, and as many as `expected`
-    /// lists.
+    /// Formats the earliest violations in the notation of `expected`. Includes only as many
+    /// violations as `expected` lists.
     fn first_violations(&self, expected: &str) -> String {
         let codes: Vec<&str> = expected.split([' ', ',']).collect();
         let mut violations: Vec<_> = self.violations.iter().collect();

@@ -356,7 +356,7 @@ fn recover(setup: &Setup, actions: Vec<Action>) -> RunTree {
             tree.apply(Action::Restart(machine)).unwrap();
         }
     }
-    // Reset these options, because their other values don't guarantee progress.
+    // Set these options, because their other values don't guarantee progress.
     let options = "option on_preempted wait; option duplicate_request answer";
     tree.apply_line(&format!("{options}; put k last")).unwrap();
     settle(&mut tree);

@@ -279,8 +279,8 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let is_request_through = has_request_gotten_through(world, &wait);
     let rival_proposals = proposals_of_rivals(world, wait.waiter);
     // After a lasting wait, service must not resume, though some older commands may be answered.
-    // After any other wait, service must resume, unless there is a diagnosis for the continued
-    // stall.
+    // After any other wait, service must resume, unless a later diagnosis or the progress verdict
+    // explains the continued stall.
     run.run_until_just_before(now + Duration::from_secs(40)).unwrap();
     let newly_answered = &answered_commands(&run.state().world) - &answered_before;
     let has_resumed = match (kind, wait.waiter, wait.awaited) {

@@ -97,8 +97,8 @@ fn vote_grid_and_header_are_about_the_slot_of_the_task() {
     tui.press_until("page-down", 9, |tui| !tui.is_in_task());
     tui.shows("Slot 2: accepted by").shows("slot 2: Bob is chosen");
 
-    // This task's goal names no slot. The vote grid stays hidden at first, because its slot would
-    // give away the solution.
+    // This task's goal names no slot. The vote grid must not start on the solution's slot, because
+    // that would give the solution away.
     let mut tui = Tui::pages(
         r#"Page(title: "T", say: "S", shows: ["L0.active", "acceptors.accepted"],
             setup: ["propose L0 1 A; propose L0 2 B; elect L0; phase1 L0 A0 A1 A2; phase2 L0 2 A0"],

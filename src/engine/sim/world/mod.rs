@@ -39,9 +39,9 @@ pub struct World {
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) next_workload_index: usize,
-    /// The highest slot that may have a proposal although it lies beyond the current window. Either
-    /// [`Action::Propose`](super::Action::Propose) has used the slot, or replicas were allowed to
-    /// use it before `WINDOW` was changed. A new configuration must take effect after this slot.
+    /// The highest slot that [`Action::Propose`](super::Action::Propose) has used, or that replicas
+    /// were allowed to use before `WINDOW` was changed. This slot may have a proposal even if it
+    /// lies beyond the current window. A new configuration must therefore take effect after it.
     last_slot_barred_to_new_configurations: Option<Slot>,
 }
 
