@@ -276,12 +276,12 @@ fn mistake_in_a_string_is_reported_at_its_position_with_a_form_that_works() {
         (r#"say: "A 5^" disk""#, QUOTATION_MARK_EXAMPLE),
         (r#"start: SameAs("The ^"first" page")"#, QUOTATION_MARK_EXAMPLE),
         ("say: \"One.,\n notes: ^\"Two.\"", "add the closing quotation mark"),
-        (r##"say: "One.^"#"##, "must start with r#\""),
+        (r##"say: "One.^"#"##, "the same number of # signs"),
         (r#"say: r#^"One.""#, "never closed"),
         (r#"say: "\"f\" is ^\lfloor n/2 \rfloor""#, BACKSLASH_EXAMPLE),
         (r#"say: "^\underline{b}""#, BACKSLASH_EXAMPLE),
         (r#"say: "$^\lfloor n/2 \rfloor$""#, "math is not typeset"),
-        (r#"say: "One.\n^\nslot_in is two.""#, "start a new line instead of typing `\\n`"),
+        (r#"say: "One.\n^\nslot_in is two.""#, "leave a blank line instead of typing `\\n`"),
         (r#"say: "One." ^notes: "Two.""#, "expected a comma"),
         (r#"say: "One."^;"#, "expected a comma"),
         (r#"setup: ["elect L0"^)"#, "doesn't match"),
@@ -313,7 +313,7 @@ fn curly_quotation_marks_around_a_text_are_named_as_the_cause() {
 #[test]
 fn missing_comma_is_distinguished_from_a_quotation_mark_within_a_text() {
     for (fields, advice) in [
-        (r##"say: r#"The page says ^"#1" here"#"##, "between r##\" and \"##"),
+        (r##"say: r#"The page says ^"#1" here"#"##, "one more # at both ends"),
         (r##"say: r#"One."# ^notes: "Two.""##, "expected a comma"),
         (r#"say: "One." ^notes:"Two.""#, "expected a comma"),
         (r#"setup: ["elect L0"^"put k a"]"#, "expected a comma"),

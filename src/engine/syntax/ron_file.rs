@@ -17,18 +17,19 @@ use crate::engine::sim::Predicate;
 
 /// The error for a backslash that the author of a file probably meant literally, as in a formula.
 pub(crate) const BACKSLASH_ADVICE: &str = "a backslash starts an escape sequence here; to keep \
-    backslashes as they are, put the text between r#\" and \"#, as in r#\"the set `A \\ B`\"#; for \
-    a line break, start a new line instead of typing `\\n`; TeX math is not typeset, so write a \
-    formula as plain text, as in `floor(n/2) + 1`";
+    backslashes as they are, put the text between r#\" and \"#, as in r#\"the set `A \\ B`\"#; to \
+    start a paragraph, leave a blank line instead of typing `\\n`; TeX math is not typeset, so \
+    write a formula as plain text, as in `floor(n/2) + 1`";
 /// The error for a string without its closing delimiter.
 pub(crate) const UNCLOSED_STRING_ADVICE: &str = "this text is never closed; end it with a straight \
     \" (not a curly one) or, if it starts with r#\", with \"#";
-const UNOPENED_RAW_STRING_ADVICE: &str = "a text that ends with \"# must start with r#\"";
-const QUOTATION_MARK_ADVICE: &str = "this quotation mark ends a text; if it is part of the text, \
-    put the text between r#\" and \"#, as in r#\"the \"chosen\" command\"#; if it starts a new \
-    text, add the closing quotation mark that the previous text lacks (a curly one doesn't count)";
-const RAW_STRING_DELIMITER_ADVICE: &str = "this \"# ends a text; if it is part of the text, add a \
-    # at both ends, so that the text is between r##\" and \"##";
+const UNOPENED_RAW_STRING_ADVICE: &str =
+    "this text needs the same number of # signs at its start as at its end, as in r#\"text\"#";
+const QUOTATION_MARK_ADVICE: &str = "this quotation mark ends a text; to use quotation marks \
+    inside a text, put the text between r#\" and \"#, as in r#\"the \"chosen\" command\"#; if \
+    this mark should start a new text, check that the previous text ends with a straight \"";
+const RAW_STRING_DELIMITER_ADVICE: &str = "this \"# ends a text; if it is part of the text, add \
+    one more # at both ends, as in r##\"the \"#1\" choice\"##";
 const CURLY_QUOTATION_MARK_ADVICE: &str = "this quotation mark is curly; start and end a text with \
     straight ones, as in \"text\"";
 const CURLY_QUOTATION_MARKS: [char; 5] = ['“', '”', '„', '‘', '’'];

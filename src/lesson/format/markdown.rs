@@ -67,7 +67,7 @@ pub(crate) enum MarkdownProblem {
     StarInWord,
     #[error(
         "TeX math is not typeset; write the formula as plain text between backticks, as in \
-         `floor(n/2) + 1`, or write `\\$` for a dollar sign"
+         `floor(n/2) + 1`; if you mean a dollar sign, put that between backticks too"
     )]
     Math,
     #[error(
