@@ -102,6 +102,7 @@ fn misspelled_name_of_a_handout_gets_the_closest_sheet_or_lesson_as_a_suggestion
         ("handout pseudocod", "pseudocode"),
         ("handout log-formt", "log-format"),
         ("handout pseudocode-tou", "pseudocode-tour"),
+        ("handout pseudocode/3", "pseudocode-tour"),
         ("export pseudocod", "pseudocode-tour"),
     ] {
         assert_refused(&dir, line, &format!("did you mean `{suggestion}`?"));

@@ -31,7 +31,7 @@ pub(crate) struct Args {
     #[arg(value_name = "FILE|LESSON")]
     name: String,
     /// File to write, or `-` for standard output. An .svg file that this command
-    /// wrote earlier is replaced. Any other existing file is kept
+    /// wrote earlier is replaced, even if you have edited it. Any other file is kept
     #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
     /// Output format
@@ -106,7 +106,7 @@ enum ExportError {
     Log(#[from] UnsupportedReconfiguration),
     #[error("no acceptor has voted by this step")]
     NoVotes,
-    #[error("there are no events to log by this step")]
+    #[error("up to this step, there are no events to log")]
     NoEvents,
     #[error("this page has nothing to draw in this view; export its text with --view screen")]
     EmptyFigure,

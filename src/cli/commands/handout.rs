@@ -41,7 +41,7 @@ pub(crate) struct Args {
     #[arg(long)]
     no_answers: bool,
     /// File to write, or `-` for standard output. An .html file that this command
-    /// wrote earlier is replaced. Any other existing file is kept
+    /// wrote earlier is replaced, even if you have edited it. Any other file is kept
     #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
 }
@@ -61,7 +61,9 @@ fn with_reference_sheet_suggestion(error: CliError) -> CliError {
     let CliError::NoSuchLesson { name, suggestion } = error else {
         return error;
     };
-    let names = chain([PSEUDOCODE_NAME, LOG_FORMAT_NAME], suggestion.as_deref());
+    // `name` can be a sheet's own name if the user has added a page, as in `pseudocode/3`.
+    let sheets = [PSEUDOCODE_NAME, LOG_FORMAT_NAME].into_iter().filter(|&sheet| sheet != name);
+    let names = chain(sheets, suggestion.as_deref());
     let suggestion = did_you_mean(&name, names).map(str::to_owned);
     CliError::NoSuchLesson { name, suggestion }
 }
