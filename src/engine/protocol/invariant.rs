@@ -52,11 +52,11 @@ invariants! {
     OneCommandPerBallot "A4" "one_command_per_ballot"
         "in one ballot all acceptors accept the same command for a slot",
     ChosenStaysChosen "A5" "chosen_stays_chosen"
-        "if a command is chosen, no other is accepted in a higher ballot",
+        "once a slot's command is chosen, higher ballots accept no other",
     OneCommander "C1" "one_commander"
         "at most one commander is ever started for a ballot and slot",
     LeadersKeepChosen "C2" "leaders_keep_chosen"
-        "if a command is chosen, no other is proposed in a higher ballot",
+        "once a slot's command is chosen, higher ballots propose no other",
     DecidedIsChosen "D1" "decided_is_chosen"
         "a decided command was chosen by a quorum",
     OneCommandChosen "D2" "one_command_chosen"

@@ -86,7 +86,7 @@ const OTHER_BINDINGS: &[KeyBinding] = {
         bind(Key::End,      Go(Move::Last),                 Step,     "last step",      "last step or page"),
         bind(Char('j'),     Open(Menu::Jump),               Step,     "jump",           "jump to a step"),
         bind(Char('z'),     Go(Move::StartOver),            Step,     "start over",     "start over"),
-        bind(Char('H'),     Go(Move::Hint),                 General,  "hint",           "get a hint"),
+        bind(Char('H'),     Go(Move::Hint),                 General,  "hint",           "hint or solution"),
         bind(Char('g'),     AppCommand::Autoplay,           Play,     "autoplay",       "autoplay, pause"),
         bind(Char('+'),     AppCommand::Faster,             Play,     "faster",         "faster"),
         bind(Char('='),     AppCommand::Faster,             Play,     "faster",         ""),
@@ -216,7 +216,8 @@ impl KeyHint {
 
     /// Returns the hint for the digits 1 to `count`.
     pub(crate) fn for_digit_range(count: usize, label: &str) -> Self {
-        Self::labeled(Move::Digit(1), label).with_keys(&format!("1-{count}"))
+        let keys = if count == 1 { "1".to_owned() } else { format!("1-{count}") };
+        Self::labeled(Move::Digit(1), label).with_keys(&keys)
     }
 
     pub(crate) fn with_keys(self, keys: &str) -> Self {

@@ -89,7 +89,7 @@ const WIPE: TargetedCommand = TargetedCommand {
     targets: Targets::Nodes(NodeTargets {
         affects_whole_server: true,
         is_eligible: |_, machine| machine.hosted_acceptor().is_some(),
-        error_if_none: "This cluster has no acceptor.",
+        error_if_none: "This cluster has no acceptors.",
         command_for: |_, machine| Ok(Action::Wipe(machine).into()),
     }),
 };

@@ -132,7 +132,7 @@ impl ReachabilitySearch {
             );
         }
         if self.screen_has_votes {
-            note += " It ignores the votes cast so far.";
+            note += " The search ignores the votes cast so far.";
             note += " To include them, use dotted ballots, such as 1.0.";
         } else if has_whole_number_ballots && matches!(verdict, Verdict::Inconclusive(_)) {
             note += " With dotted ballots, such as 1.0 and 2.1, you can pick the leaders yourself.";
