@@ -28,7 +28,7 @@ options! {
     window: u32 = 5;
     /// What a leader does when it starts.
     start: LeaderStart = LeaderStart::Idle, is_fixed_during_run: true;
-    /// Whether delivering adopted and preempted to a leader takes a step of its own.
+    /// Whether a leader handles `adopted` and `preempted` messages in a separate step.
     local: LocalDelivery = LocalDelivery::Instant;
     /// What a replica does with a request that it has already performed.
     duplicate_request: OnDuplicateRequest = OnDuplicateRequest::Propose;
@@ -98,8 +98,8 @@ choices! {
         /// answers it twice.
         Propose,
         /// It replies with the saved result, so that a client can recover from a lost response.
-        /// It also ignores a repeated request while it is proposing the command, and does not
-        /// propose a displaced command again if it knows of a decision for it.
+        /// It also ignores a repeated request while it is proposing the command. If a command loses
+        /// its slot but is already decided in another one, the replica doesn't propose it again.
         Answer,
     }
 }

@@ -267,7 +267,7 @@ impl<'a> LeaderStepNarrator<'a> {
         let id = self.id;
         StepDescription {
             text: format!(
-                "{id} is idle (not active, scouting or preempted), so it ignores the ping."
+                "{id} is idle (neither active, scouting nor preempted), so it ignores the ping."
             ),
             summary: format!("{id} ignores a ping"),
         }

@@ -180,7 +180,7 @@ fn cluster_rows(
         OptionRow::new(
             "Leaders",
             cluster.leaders,
-            "One leader is enough for progress. Tolerating f crashes takes f + 1.",
+            "One leader is enough for progress, but f + 1 leaders tolerate f crashes.",
             role_count_adjuster(|values| &mut values.cluster.leaders),
         ),
         OptionRow::new(
