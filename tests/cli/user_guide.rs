@@ -211,6 +211,8 @@ fn shell_examples_succeed() {
         let command = line.split('#').next().unwrap();
         let mut arguments = command.split_whitespace().skip(1).collect_vec();
         match arguments[..] {
+            // This is the line that adds the library to a Cargo.toml, and not a command.
+            ["=", ..] => continue,
             // The guide mentions these subcommands without arguments, and `--notes` needs a
             // terminal.
             ["check" | "check-log" | "export" | "handout" | "new-lesson"] | [.., "--notes"] => {
