@@ -275,7 +275,7 @@ fn mistake_in_a_string_is_reported_at_its_position_with_a_form_that_works() {
         ("say: \"é\n    and ^\"note: this\"\"", QUOTATION_MARK_EXAMPLE),
         (r#"say: "A 5^" disk""#, QUOTATION_MARK_EXAMPLE),
         (r#"start: SameAs("The ^"first" page")"#, QUOTATION_MARK_EXAMPLE),
-        ("say: \"One.,\n notes: ^\"Two.\"", "add the closing quotation mark"),
+        ("say: \"One.,\n notes: ^\"Two.\"", "check that the previous text ends"),
         (r##"say: "One.^"#"##, "the same number of # signs"),
         (r#"say: r#^"One.""#, "never closed"),
         (r#"say: "\"f\" is ^\lfloor n/2 \rfloor""#, BACKSLASH_EXAMPLE),

@@ -27,7 +27,8 @@ const UNOPENED_RAW_STRING_ADVICE: &str =
     "this text needs the same number of # signs at its start as at its end, as in r#\"text\"#";
 const QUOTATION_MARK_ADVICE: &str = "this quotation mark ends a text; to use quotation marks \
     inside a text, put the text between r#\" and \"#, as in r#\"the \"chosen\" command\"#; if \
-    this mark should start a new text, check that the previous text ends with a straight \"";
+    this mark should start a new text, check that the previous text ends with a straight \" \
+    (not a curly one)";
 const RAW_STRING_DELIMITER_ADVICE: &str = "this \"# ends a text; if it is part of the text, add \
     one more # at both ends, as in r##\"the \"#1\" choice\"##";
 const CURLY_QUOTATION_MARK_ADVICE: &str = "this quotation mark is curly; start and end a text with \
