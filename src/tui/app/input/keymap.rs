@@ -216,8 +216,7 @@ impl KeyHint {
 
     /// Returns the hint for the digits 1 to `count`.
     pub(crate) fn for_digit_range(count: usize, label: &str) -> Self {
-        let keys = if count == 1 { "1".to_owned() } else { format!("1-{count}") };
-        Self::labeled(Move::Digit(1), label).with_keys(&keys)
+        Self::labeled(Move::Digit(1), label).with_keys(&format!("1-{count}"))
     }
 
     pub(crate) fn with_keys(self, keys: &str) -> Self {
