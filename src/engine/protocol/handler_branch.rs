@@ -250,7 +250,7 @@ pub enum LeaderBranch {
         /// The decision, if one of the leader's commanders reached it. The leader sends it back.
         known: Option<CommandId>,
     },
-    /// A leader ignores a ping, because it is not active, scouting or preempted.
+    /// A leader ignores a ping, because it is neither active, scouting nor preempted.
     PingIgnored,
     /// A leader replies to a ping.
     PingAnswered,

@@ -383,7 +383,7 @@ impl Leader {
         self.active || (self.is_scouting() && self.preempted_by.is_none())
     }
 
-    /// Returns `true` if the leader is not active, scouting or preempted.
+    /// Returns `true` if the leader is neither active, scouting nor preempted.
     pub fn is_idle(&self) -> bool {
         !self.is_active_or_campaigning() && self.preempted_by.is_none()
     }
