@@ -3,9 +3,11 @@
 //! A *caption* is text that is attached to a step and shown when the run reaches that step.
 //! Captions and undo groups are saved with the run.
 //!
-//! In this module, to *replay* is to step forward through recorded steps. A user who undoes a
-//! change, such as a crash, usually wants to see the run without it. A replay therefore bypasses
-//! the most recently undone change until the user redoes it.
+//! In this module, to *replay* is to step forward through recorded steps, as Space does after the
+//! user has gone back. A replay differs from a redo in one way: it bypasses the *undone change*,
+//! which is the change that the user undid most recently. Suppose that the user crashes A1 and then
+//! undoes the crash. They probably want to see the run without the crash, so a replay continues
+//! with A1 still up. A redo brings the crash back.
 
 use indexmap::IndexSet;
 
@@ -30,8 +32,8 @@ pub struct BranchInfo {
 impl RunTree {
     /// Returns all branches in depth-first order, earlier forks first.
     ///
-    /// At a fork, the step that was tried first stays in the same branch, and each alternative
-    /// starts a new one. The list therefore doesn't depend on the current position.
+    /// At a fork, the step that was tried first continues the branch, and each later alternative
+    /// starts a new branch. The list therefore doesn't depend on the current position.
     pub fn branches(&self) -> Vec<BranchInfo> {
         self.split_into_branches(|node| self.first_child(node))
     }
@@ -121,7 +123,8 @@ impl RunTree {
         }
     }
 
-    /// Returns `true` if the steps ahead include an undone change, which a replay will bypass.
+    /// Returns `true` if the steps ahead include an undone change. A replay will bypass that
+    /// change.
     pub(crate) const fn has_undone_change(&self) -> bool {
         self.undone_change.is_some()
     }
@@ -131,8 +134,9 @@ impl RunTree {
         self.captions.keys().flat_map(|&node| self.nodes.ancestors(node))
     }
 
-    /// Returns the nodes that have a caption, on all branches. They are in the order in which the
-    /// captions were added, except that an ancestor is moved ahead of its descendants.
+    /// Returns the nodes that have a caption, on all branches, in the order in which the captions
+    /// were added. As an exception, a node always comes before its descendants, so the captions
+    /// along one branch are in the order of their steps.
     pub fn captioned_nodes(&self) -> impl Iterator<Item = TreeNodeId> {
         let mut nodes = IndexSet::new();
         for &node in self.captions.keys() {
@@ -146,7 +150,9 @@ impl RunTree {
 
 // Undo groups.
 impl RunTree {
-    /// Makes one undo group of the steps after step number `step`, up to the current state.
+    /// Combines the latest steps of the current run into one undo group, so that a single undo
+    /// takes back all of them. `step` is the step number just before the group. For example, if the
+    /// run is at step 7, `group_steps_since(4)` groups steps 5, 6 and 7.
     #[doc(hidden)]
     pub fn group_steps_since(&mut self, step: u32) {
         let mut position = UndoGroupPosition::First;
@@ -156,8 +162,8 @@ impl RunTree {
         }
     }
 
-    /// If the current state is inside an undo group, makes the group's remaining steps a separate
-    /// group. Undo and redo then both stop at this state.
+    /// If the current state is in the middle of an undo group, splits the group in two at this
+    /// state. Undo and redo then both stop here.
     pub(crate) fn split_undo_group(&mut self) {
         for child in self.nodes.children(self.current_node_id()).to_vec() {
             if self.continues_undo_group(child) {
@@ -166,15 +172,18 @@ impl RunTree {
         }
     }
 
-    /// Moves back over the current step or group. Returns `false` in the initial state.
+    /// Moves back one step or, if the last step is in an undo group, to just before that group.
+    /// Returns `false` in the initial state.
     pub fn undo(&mut self) -> bool {
         let last = self.current_node_id();
         while self.continues_undo_group(self.current_node_id()) {
             self.back();
         }
         let first = self.current_node_id();
-        // Don't record a single delivery as an undone change, whether it was typed or picked with a
-        // key. A delivery only decides the order of the messages, so a replay should not bypass it.
+        // Remember an undone group as the undone change, so that a replay bypasses it. The
+        // exception is a group that consists of a single delivery, whether the user typed it or
+        // picked it with a key. Such a delivery only decides the order of the messages, so a replay
+        // should repeat it.
         let is_one_delivery =
             first == last && matches!(self.last_action(), Some(Action::Deliver(_)));
         let has_moved = self.back();
@@ -190,7 +199,8 @@ impl RunTree {
         self.undone_change.is_some_and(|node| self.redo_node() == Some(node))
     }
 
-    /// Moves forward over the next step or group. Returns `false` at the end of the branch.
+    /// Moves forward one step or, if the next step is in an undo group, to the end of that group.
+    /// Returns `false` at the end of the branch.
     pub fn redo(&mut self) -> bool {
         let has_moved = self.forward();
         while self.redo_node().is_some_and(|next| self.continues_undo_group(next)) {
@@ -199,13 +209,15 @@ impl RunTree {
         has_moved
     }
 
-    /// Returns `true` if the step that leads to `node` is part of a group, even a group of one.
+    /// Returns `true` if the step that leads to `node` is in an undo group, even if it is the only
+    /// step of that group.
     #[doc(hidden)]
     pub fn is_in_undo_group(&self, node: TreeNodeId) -> bool {
         self.nodes[node].undo_position != UndoGroupPosition::Ungrouped
     }
 
-    /// Adds the current step to the group of the step before it, if there is such a step.
+    /// Puts the current step in the same undo group as the previous step, and starts that group if
+    /// necessary. Does nothing if there is no previous step.
     pub(super) fn group_with_previous_step(&mut self) {
         if self.step_number() < 2 {
             return;
@@ -231,12 +243,16 @@ impl RunTree {
 
 // Replaying recorded steps.
 impl RunTree {
-    /// Returns the node of the recorded step that a replay takes next. That is normally the next
-    /// step ahead. If that step begins the undone change, the replay bypasses it. The result is
-    /// then the newest step from this state that is not in an undo group.
+    /// Returns the node of the recorded step that a replay takes next. This is normally the step
+    /// that a redo would take.
     ///
-    /// Returns `None` if there is no such step, or if the step was recorded with timing settings
-    /// other than the current ones.
+    /// If the redo would restore the undone change, the result is another step from this state: the
+    /// most recently added one that is not in an undo group. For example, the user goes back one
+    /// delivery, crashes A1 instead, and undoes the crash. A redo would repeat the crash, but this
+    /// function returns the original delivery.
+    ///
+    /// Returns `None` if there is no step to replay. A step counts only if it was recorded with the
+    /// current timing settings.
     pub(crate) fn node_to_replay(&self) -> Option<TreeNodeId> {
         let next = self.redo_node()?;
         if Some(next) != self.undone_change {
@@ -247,9 +263,8 @@ impl RunTree {
             .last()
     }
 
-    /// If `action` is already recorded as the next step, moves to that step and returns `true`.
-    /// Both the next step of a replay and the next step of a redo are considered. The step keeps
-    /// its recorded time.
+    /// If the step that a replay or a redo would take next has this `action`, moves to that step
+    /// and returns `true`. The step keeps its recorded time.
     pub(crate) fn replay_if_ahead(&mut self, action: &Action) -> bool {
         let mut candidates = self.node_to_replay().into_iter().chain(self.redo_node());
         let Some(node) = candidates.find(|&node| {
@@ -259,9 +274,10 @@ impl RunTree {
         };
         let was_undone = self.undone_change == Some(node);
         self.jump(node);
-        // If this step begins the undone change, remove it from the group and leave the rest of the
-        // change undone. Taking this step doesn't mean that the user wants the change back, because
-        // a change may begin with a step that would have happened anyway, such as an election.
+        // The undone change may begin with a step that would have happened anyway, such as an
+        // election. Taking that step therefore doesn't mean that the user wants the whole change
+        // back. So remove the step from its undo group, and treat the group's remaining steps as
+        // the undone change.
         if was_undone
             && let Some(rest) = self.redo_node().filter(|&next| self.continues_undo_group(next))
         {
@@ -271,7 +287,8 @@ impl RunTree {
         true
     }
 
-    /// Returns a copy whose current branch has only the steps that a replay would take.
+    /// Returns a copy of the tree, at the same position, in which the steps ahead are exactly those
+    /// that a replay would take. In particular, an undone change is no longer ahead.
     #[must_use]
     #[doc(hidden)]
     pub fn with_only_replayed_steps_ahead(&self) -> Self {

@@ -21,8 +21,9 @@ pub struct BugFreeReplayPlan {
 }
 
 impl BugFreeReplayPlan {
-    /// Rewinds a copy of `incorrect_run`. Returns `None` if all its steps follow correct Paxos, or
-    /// if the cause can't be undone: an incorrect initial state, or quorums that don't intersect.
+    /// Rewinds a copy of `incorrect_run`. Returns `None` if all of its steps follow correct Paxos.
+    /// Also returns `None` if rewinding can't remove the cause, because the initial state is
+    /// already incorrect or the quorums don't intersect.
     pub fn new(incorrect_run: &RunTree) -> Option<Self> {
         let (incorrect_node, incorrect_step) = incorrect_run
             .past_steps_newest_first()

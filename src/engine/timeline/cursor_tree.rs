@@ -18,18 +18,20 @@ struct Entry<T> {
     parent: TreeNodeId,
     /// In creation order.
     children: Vec<TreeNodeId>,
-    /// The most recently visited child.
+    /// The child that a redo moves to, which is the most recently visited one. `None` if the branch
+    /// ends here.
     redo_child: Option<TreeNodeId>,
     depth: u32,
 }
 
-/// A tree that only grows, with a cursor on one of its nodes. The nodes are copied on write.
+/// A tree that only grows, with a cursor on one of its nodes. Clones of a tree share their nodes
+/// until a node is modified.
 #[derive(Clone, Debug)]
 pub(super) struct Tree<T: Clone> {
     entries: Vector<Entry<T>>,
     cursor: TreeNodeId,
-    /// The path that follows each `redo_child` from the root, indexed by depth. It passes through
-    /// the cursor.
+    /// The current branch, indexed by depth. It starts at the root, follows the `redo_child` of
+    /// each node, and always passes through the cursor.
     branch: Vec<TreeNodeId>,
     /// Counts the changes to the nodes, the cursor and the branch.
     revision: u64,

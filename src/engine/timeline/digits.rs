@@ -19,8 +19,9 @@ use crate::engine::sim::Envelope;
 pub struct Bundle {
     sender_and_receiver: [ProcessId; 2],
     kind: MessageKind,
-    /// The message's own ballot, and the ballot of the request (the message itself, or the one that
-    /// it answers). The two differ only in a rejection.
+    /// The message's own ballot, and the ballot of its request. For a reply, the request is the
+    /// message that it answers. For a p2a, it is the p2a itself. The two ballots differ only in a
+    /// rejection.
     ballots: [Option<Ballot>; 2],
 }
 
@@ -43,7 +44,8 @@ impl Bundle {
 ///   its bundle. It loses the digit if the bundle grows to three, or if a crash or partition blocks
 ///   its delivery.
 /// - When a message loses its digit, usually by being delivered, the digit passes to the next
-///   message of the bundle. If the bundle has no next message, the digit passes to the reply.
+///   message of the bundle. If the bundle has no next message, the digit passes to the
+///   receiver's reply, so that pressing the same key again delivers that reply.
 /// - If all nine digits are in use, further messages wait for a free digit.
 #[derive(Clone, Debug, Default)]
 pub struct Digits {

@@ -7,7 +7,7 @@ use crate::engine::sim::{ActionClass, Machine, Step};
 /// A notable event and the step in which it happened.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct JumpTarget {
-    /// The number of the step, from 1.
+    /// The 1-based number of the step.
     pub step: u32,
     /// The event.
     pub kind: JumpTargetKind,

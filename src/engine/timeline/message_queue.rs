@@ -76,19 +76,20 @@ impl LinkPriority {
         }
         // In a duel, rejections get no special priority. If they did, the first rejection would
         // start a new election at once, and the old ballot's remaining requests would be rejected
-        // in the middle of it. With equal priorities, those requests go first because they are
-        // older.
+        // in the middle of that election. With equal priorities, those requests are delivered
+        // before the first rejection, because they are older.
         if !is_duel && carries(Message::is_rejection) {
             return Self::Rejection;
         }
 
-        // Only an active leader counts as a successor. A leader that is still in phase 1 may never
-        // win, for example if a partition cuts it off.
+        // The *successor* is the leader that has taken over from `leader`, if any. Only an active
+        // leader counts, because a leader that is still in phase 1 may never win. For example, a
+        // partition may cut it off.
         let active = world.cluster().leaders().filter(|&id| world.leader_state(id).active);
         let successor = world.current_leader_among(active).filter(|other| other.id != leader.id);
-        // While the successor is in phase 2, the messages of the other leaders wait. They don't
-        // wait in a duel, because a duel continues only if the loser is rejected before the winner
-        // has collected its votes.
+        // While the successor is in phase 2, the messages of the other leaders wait. A duel is the
+        // exception, because it continues only if the loser is rejected before the winner has
+        // collected its votes.
         let waits_for_successor =
             !is_duel && successor.is_some_and(|successor| !successor.commanders.is_empty());
         if waits_for_successor || is_request && carries_phase1 {
@@ -125,8 +126,9 @@ impl MessageQueue {
         let mut next = self.clone();
         for (key, envelope) in &self.messages {
             let envelope = &**envelope;
-            // An action on one message, such as a delivery, can remove only that message, so skip
-            // the lookup for the others. Other actions, such as a crash, may remove several.
+            // An action on one message, such as a delivery, can remove only that message, so there
+            // is no need to look up the other messages in the network. Any other action, such as a
+            // crash, may remove several messages.
             let may_be_gone = acted_on_message.is_none_or(|message| message == envelope);
             let is_gone = may_be_gone && !world.network().contains(envelope);
             if is_gone || just_sent.contains(envelope) {
@@ -177,7 +179,7 @@ impl MessageQueue {
         }
     }
 
-    /// Gives the free digits to the deliverable messages that have none.
+    /// Gives an unused digit to each deliverable message that should have one but doesn't.
     pub(super) fn assign_free_digits(&mut self, world: &World) {
         let deliverable = self.messages.values().filter(|envelope| !world.is_held(envelope));
         let is_new = false;
@@ -185,7 +187,8 @@ impl MessageQueue {
         self.rows = self.rows.updated_for(&self.digits);
     }
 
-    /// Reassigns the digits from 1, oldest first, to the messages that satisfy `is_shown`.
+    /// Clears all digits, and assigns new ones to the deliverable messages that satisfy `is_shown`.
+    /// The oldest message gets digit 1.
     pub(super) fn reassign_digits(&mut self, world: &World, is_shown: impl Fn(&Envelope) -> bool) {
         let deliverable = self
             .messages

@@ -10,9 +10,9 @@
 //!   extra replies are delivered before the next step. They either come from added acceptors, or
 //!   are replies that the original delivers later. If there aren't enough, the replay stops early.
 //!
-//! A run's *current step* is the one that the user is looking at, and need not be its last. If that
-//! step completed a quorum in the original, the replay doesn't deliver the extra replies yet. The
-//! user can thus see that the leader would still be waiting.
+//! A run's *current step* is the step that the user is looking at, which need not be the last step.
+//! If the current step completed a quorum in the original, the extra replies are left among the
+//! replay's steps ahead. The user can thus see that the leader would still be waiting.
 
 use std::cmp::max_by_key;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,9 +36,12 @@ pub struct Replay {
     /// steps ahead first deliver the replies that `missing_quorum` still needs, and then repeat the
     /// original's steps ahead.
     pub run: RunTree,
-    /// For each step of the original, the number of steps that precede it in the replay. The list
-    /// also covers the original's steps ahead, and the steps that the replay skipped. It ends where
-    /// the replay stopped.
+    /// Maps the original's steps to positions in the replay. Entry `i` is the number of steps that
+    /// the replay had taken when it got to step `i + 1` of the original. For example, `[0, 1, 3]`
+    /// means that the original's second step became two steps in the replay.
+    ///
+    /// The original's steps ahead have entries too, and so do steps that the replay skipped. If the
+    /// replay stopped early, the list ends with the last step that it got through.
     pub length_before_each_step: Vec<u32>,
     /// The processes that no longer exist, and whose steps were therefore left out.
     pub removed_processes: BTreeSet<ProcessId>,
@@ -92,9 +95,10 @@ impl Replay {
         if replay.reaches_step(original.length_including_steps_ahead()) {
             return Ok(replay);
         }
-        // Try again without dropping any messages of the added processes. For example, a quorum of
-        // four acceptors is three. A leader that loses its message to A2 then can't afford to also
-        // lose its message to A3, which imitates A2.
+        // The replay stopped early, possibly because the added processes lost too many messages.
+        // Try again without dropping their messages, and keep the attempt that gets further. For
+        // example, suppose that the original drops a p1a to A2, and that A3 imitates A2. If A3
+        // loses its p1a too, only two of four acceptors can reply, but a quorum is three.
         let with_fewer_drops = Self::attempt(original, setup, false)?;
         Ok(max_by_key(with_fewer_drops, replay, |attempt| attempt.length_before_each_step.len()))
     }
@@ -163,12 +167,12 @@ struct Replayer<'a> {
     original: &'a RunTree,
     replay: Replay,
     templates: Templates,
-    /// Whether an added process loses a message if its template does.
+    /// Whether dropping a template's message also drops the corresponding message of its imitators.
     imitates_drops: bool,
     /// The number of steps that precede the latest undo group in the replay.
     length_before_undo_group: u32,
-    /// Postponed replies from added acceptors. They are held back so that the same reply completes
-    /// the quorum in both runs, and are delivered before the next step.
+    /// Replies from added acceptors that will be delivered just before the next step. They are
+    /// postponed so that the same reply completes the quorum in both runs.
     postponed_replies: Vec<Action>,
     /// For each message, the index of the last step that delivers it in the original.
     last_delivery_index: BTreeMap<MessageKey, usize>,
@@ -212,8 +216,8 @@ impl Replayer<'_> {
         self.replay.run.group_steps_since(self.length_before_undo_group);
     }
 
-    /// Replays the `future` steps of the original, and then rewinds so that they are the steps
-    /// ahead.
+    /// Replays `future`, the original's steps ahead. Then moves back, so that they are steps ahead
+    /// in the replay too.
     fn replay_steps_ahead(&mut self, future: &[&Step]) {
         let (position, missing_quorum) =
             (self.replay.run.current_node_id(), self.replay.missing_quorum);
@@ -224,7 +228,8 @@ impl Replayer<'_> {
     }
 
     /// Sets `missing_quorum` if `last` delivers a reply, the leader is still waiting in both runs,
-    /// and the runs have different quorum sizes.
+    /// and the runs have different quorum sizes. This lets the user see how many replies the leader
+    /// needs now. `last` is the original's current step.
     fn record_resized_quorum(&mut self, last: &Step) {
         let reply = MessageKey::delivered_by(last).filter(|key| key.is_reply());
         let worlds = [&last.after.world, self.replay.run.world()];
@@ -252,7 +257,9 @@ impl Replayer<'_> {
         ControlFlow::Continue(())
     }
 
-    /// Applies the action of `step`, unless its process or its message doesn't exist in this run.
+    /// Applies the action of `step` to the replay. Skips the action if it involves a removed
+    /// process, or a message of phase 1 or 2 that is not in flight in the replay. Returns `Break`
+    /// if the action is impossible for another reason.
     fn repeat_original_action(&mut self, step: &Step) -> ControlFlow<()> {
         let world = self.replay.run.world();
         let mut action = step.action.clone();
@@ -304,7 +311,8 @@ impl Replayer<'_> {
         self.apply(action)
     }
 
-    /// Applies to each added process the action that `step` applies to its template, if possible.
+    /// If `step` involves a template, takes the corresponding step for each of the template's
+    /// imitators, where possible. For example, a delivery to A2 is repeated for A3.
     fn repeat_for_imitators(&mut self, step: &Step) {
         let template_of = |process| self.templates.template_of(process, &step.before.world);
         let actions: Vec<_> = match &step.action {
@@ -415,8 +423,8 @@ impl Replayer<'_> {
 fn is_counterpart(one: &Message, other: &Message) -> bool {
     let header = |message: &Message| (message.kind(), message.request_ballot(), message.slot());
     let may_contents_differ = one.request_ballot().is_some() || one.kind() == MessageKind::Decision;
-    // Leaving out a command shifts the ids of later commands, so `==` would fail. The messages are
-    // compared as text, which has the commands' names instead of their ids.
+    // Compare the messages as text, because the text has the commands' names instead of their ids.
+    // Leaving out a command shifts the ids of later commands, so `==` on the messages would fail.
     header(one) == header(other) && (may_contents_differ || one.to_string() == other.to_string())
 }
 

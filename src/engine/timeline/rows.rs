@@ -56,8 +56,8 @@ impl LabelRows {
         let digits_share_an_acceptor =
             || !anchors.into_iter().flatten().filter(is_acceptor).all_unique();
         // Once `is_crowded` is set, it stays set until each acceptor is the anchor of at most one
-        // digit. If it were cleared as soon as the count fell back to the limit, the screen would
-        // flicker between labels and dots.
+        // digit. If the flag were cleared as soon as the number of digits fell back to the limit,
+        // the screen would flicker between labels and dots.
         let crowd_persists = self.is_crowded && digits_share_an_acceptor();
         let is_crowded = has_too_many_digits || crowd_persists;
         let has_crowd_ended = self.is_crowded && !is_crowded;
@@ -66,9 +66,9 @@ impl LabelRows {
         for (place, anchor) in places.iter_mut().zip(anchors) {
             place.take_if(|(old_anchor, _)| {
                 let has_left_anchor = Some(*old_anchor) != anchor;
-                // While `is_crowded` is set, the screen ignores these rows. If an acceptor has a
-                // single label, the screen draws it in row 0. So when the flag is cleared, assign
-                // row 0 to that label to keep it from jumping.
+                // While `is_crowded` is set, the screen ignores the stored rows, and draws an
+                // acceptor's only label in row 0. When the flag is cleared, store row 0 for that
+                // label, so that the label doesn't jump to another row.
                 let needs_first_row = has_crowd_ended && is_acceptor(old_anchor);
                 has_left_anchor || needs_first_row
             });

@@ -22,7 +22,8 @@ use crate::engine::sim::{
 };
 use crate::engine::syntax::{TimedLine, format_action};
 
-/// The number of steps between two nodes that cache their [`RunCosts`].
+/// Every this many steps, a node caches its [`RunCosts`], so that [`RunTree::costs`] doesn't have
+/// to go through the whole run.
 const COSTS_CHECKPOINT_INTERVAL: u32 = 32;
 
 /// Maximum number of steps in all branches together, which limits a tree to about 300 MB.
@@ -32,8 +33,9 @@ const MAX_STEPS: usize = 25_000;
 /// three, but a single election or resend can have thousands.
 const MAX_EVENTS: usize = 250_000;
 
-/// Maximum number of messages in flight, summed over all steps. The time to compute a step grows
-/// with the messages in flight, so this limits how long a file takes to load.
+/// Limits how long a saved run takes to load. Each step adds its number of messages in flight to a
+/// running total, and this is the maximum of that total. The total estimates the loading time,
+/// because a step takes longer to compute when more messages are in flight.
 const MAX_IN_FLIGHT_SUM: usize = 20_000_000;
 
 /// The quantities that count toward a run's size limit, summed over the steps of all its branches.
@@ -94,16 +96,20 @@ pub struct RunTree {
     start: State,
     pub(super) nodes: Tree<Node>,
     size: RunSize,
-    /// The texts that are attached to steps, in the order in which they were first written.
+    /// The caption of each step that has one, in the order in which the captions were first
+    /// written.
     pub(super) captions: IndexMap<TreeNodeId, String, FxBuildHasher>,
-    /// The first step of the most recently undone change. This field is cleared when that step is
+    /// The first step of the most recently undone change. It is remembered so that a
+    /// [replay](super::annotations) can bypass that change. This field is cleared when the step is
     /// no longer ahead.
     pub(super) undone_change: Option<TreeNodeId>,
-    /// Overrides the clock for new steps from one node, for example after [`Self::set_timing`].
+    /// A change of timing that no step has recorded yet, for example from [`Self::set_timing`]. It
+    /// overrides the clock for new steps from one node.
     pub(super) pending_timing: Option<PendingTiming>,
     /// See [`Self::limit_digits_to`].
     view_for_digits: Option<Arc<ViewOptions>>,
-    /// Counts the changes to the captions and to `pending_timing`.
+    /// Counts the changes to the captions and to `pending_timing`. It is part of
+    /// [`Self::revision`].
     pub(super) edit_count: u64,
 }
 
@@ -142,9 +148,10 @@ impl RunTree {
 
     /// Applies `action` to the current state and moves to the result.
     ///
-    /// If `action` is the next step ahead, the later steps stay ahead. Otherwise the current branch
-    /// now ends with this step, and the steps that were ahead remain in the tree as another branch.
-    /// If the same step was taken from this state before, the tree reuses it.
+    /// If `action` is the next step ahead, this works like [`Self::forward`], and the later steps
+    /// stay ahead. Otherwise the new step becomes the end of the current branch, and the steps that
+    /// were ahead remain in the tree as another branch. If the same step was taken from this state
+    /// before, the tree reuses its node.
     ///
     /// # Errors
     ///
@@ -154,8 +161,8 @@ impl RunTree {
         self.apply_at_time(Duration::ZERO, action)
     }
 
-    /// Like [`Self::apply`], but in timed mode first advances the clock to `time` if the clock is
-    /// behind it.
+    /// Like [`Self::apply`], but in timed mode the step happens at `time`. If that time has already
+    /// passed, the step happens now.
     ///
     /// # Errors
     ///
@@ -192,8 +199,9 @@ impl RunTree {
         self.nodes.node_count() - 1
     }
 
-    /// Advances along the current run of `other` up to step `until`, sharing its steps instead of
-    /// recomputing them. Both runs must be identical up to this tree's current step.
+    /// Extends this run with the steps of the current run of `other`, up to step number `until`.
+    /// The steps are shared instead of being recomputed. Both runs must be identical up to this
+    /// tree's current step.
     pub(crate) fn copy_steps_from(&mut self, other: &Self, until: u32) {
         let end = other.nodes.ancestor_at(other.current_node_id(), until);
         for node in other.nodes.path_deeper_than(self.step_number(), end) {
@@ -219,7 +227,8 @@ impl RunTree {
         run
     }
 
-    /// Moves to the child that `action` leads to at `time`, and returns `false` if there is none.
+    /// If the tree already has a step from the current state with this `action`, this `time` and
+    /// the current timing settings, moves to that step and returns `true`.
     fn move_to_existing_child(&mut self, time: Duration, action: &Action) -> bool {
         let time = self.clock().map(|clock| clock.effective_step_time(time));
         let is_same = |&child: &TreeNodeId| {
@@ -306,8 +315,8 @@ impl RunTree {
         self.nodes.current_mut().message_queue = queue;
     }
 
-    /// Gives the free [digits](Self::digits) to the deliverable messages that have none. The other
-    /// messages keep theirs.
+    /// Gives an unused [digit](Self::digits) to each deliverable message that should have one but
+    /// doesn't. The other messages keep their digits.
     pub(crate) fn assign_free_digits(&mut self) {
         let mut queue = self.nodes.current().message_queue.clone();
         queue.assign_free_digits(self.world());
@@ -435,7 +444,8 @@ impl RunTree {
     }
 
     /// Returns the virtual time of the step that leads to `node`, or `None` if that step is
-    /// untimed. If timed mode is turned on after an untimed step, the clock starts at zero.
+    /// untimed. Times count from when timed mode was last turned on, so they start again at zero
+    /// after an untimed step.
     pub fn time_at_node(&self, node: TreeNodeId) -> Option<Duration> {
         Some(self.nodes[node].clock_after_step.as_ref()?.now())
     }
@@ -494,12 +504,13 @@ impl RunTree {
     pub fn jump(&mut self, target: TreeNodeId) {
         self.nodes.jump(target);
         let (current, end) = (self.current_node_id(), self.branch_end());
-        // Forget the undone change once it is no longer ahead. The user has then either redone it
-        // or moved to another branch.
+        // Forget the undone change once it is no longer ahead. In that case the user has either
+        // redone the change or moved to another branch, so there is nothing left to bypass.
         self.undone_change.take_if(|&mut node| !self.nodes.is_ahead_of_cursor(node));
-        // Discard a timing change when the user moves away from the node where it was made, because
-        // recorded steps keep their own timing. If the change was made at the end of the branch,
-        // keep it, because it still applies to the next new step.
+        // Discard a pending timing change when the user leaves the node where it was made, because
+        // the recorded steps have their own timing. The exception is a change at the end of the
+        // branch. No recorded step follows that node, so the change still applies to the next new
+        // step.
         self.pending_timing.take_if(|timing| timing.node != current && timing.node != end);
     }
 
@@ -520,7 +531,8 @@ impl RunTree {
     }
 }
 
-/// The position of a step in its undo group.
+/// The position of a step in its undo group. Only a change by the user forms a group, even if the
+/// change is a single step such as a crash. Ordinary steps are `Ungrouped`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum UndoGroupPosition {
     Ungrouped,
@@ -533,16 +545,17 @@ pub(super) enum UndoGroupPosition {
 pub(super) struct Node {
     /// `None` for the root.
     pub(super) step: Option<Arc<Step>>,
-    /// The step's line in a saved run, such as `deliver L0>A1 p1a(0.0)`. It is cached because
-    /// formatting a message may scan the other messages on its link, which is too slow to repeat on
-    /// every save.
+    /// The step's line in a saved run, such as `deliver L0>A1 p1a(0.0)`. The line is cached because
+    /// formatting it may require a scan of all messages from the same sender to the same receiver.
+    /// That is too slow to repeat on every save.
     pub(super) line: Arc<str>,
     pub(super) undo_position: UndoGroupPosition,
     /// The notable events since the root.
     jump_targets: imbl::Vector<JumpTarget>,
     /// The costs since the root. Only some nodes store them, to save memory.
     costs_checkpoint: Option<Arc<RunCosts>>,
-    /// The parent's `clock_after_step`, unless the timing was changed before this step.
+    /// The clock that the step was taken with. This is the parent's `clock_after_step`, unless the
+    /// timing was changed just before this step.
     clock_before_step: Option<Arc<Clock>>,
     /// `None` if the step is untimed.
     pub(super) clock_after_step: Option<Arc<Clock>>,
@@ -613,8 +626,9 @@ impl Node {
 impl RunTree {
     /// Enables timed mode or changes its settings, or disables it if `settings` is `None`.
     ///
-    /// The change affects new steps from the current state. Recorded steps keep their timing. So if
-    /// there are steps ahead, moving to another state before taking a new step discards the change.
+    /// The new settings apply to new steps from the current state. Recorded steps keep their
+    /// timing. If there are steps ahead, the new settings therefore last only if a new step is
+    /// taken from this state. Moving to another state first discards them.
     ///
     /// See [`Clock::new`] and [`Clock::with_settings`] for the effects.
     ///

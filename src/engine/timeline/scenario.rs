@@ -74,7 +74,8 @@ pub fn run_from_scenario_until_error(
         &branch_ends,
         saved_position,
     )?;
-    // Visit the end of the saved branch first, so that redo follows that branch and stops there.
+    // The branch that was current at the time of saving must become current again, so that redo
+    // follows it and stops at its end. So jump to that end before jumping to the saved position.
     run.jump(branch_ends[saved_position.run]);
     run.nodes.clear_redo();
     run.jump(current);
@@ -86,7 +87,8 @@ pub fn run_from_scenario_until_error(
     Ok((run, None))
 }
 
-/// Turns timed mode on with `settings`, or off if the list is empty. Errors point to `path`.
+/// Turns timed mode on with `settings`, or off if the list is empty. `path` is the location to
+/// report in an error.
 fn restore_timing(
     run: &mut RunTree,
     path: &FieldPath,
@@ -143,7 +145,8 @@ fn saved_interventions(run: &RunTree, branches: &[BranchInfo]) -> Vec<RunPositio
     positions
 }
 
-/// Returns every caption. Each is assigned to the first of `branches` that contains its step.
+/// Returns every caption with its position. If several `branches` share the caption's step, the
+/// position refers to the first of them.
 fn saved_captions(run: &RunTree, branches: &[BranchInfo]) -> Vec<Caption> {
     let place = |(&node, text): (&TreeNodeId, &String)| {
         let step = run.step_number_of(node);
@@ -169,7 +172,8 @@ fn find_node_at_saved_position(
     }
 }
 
-/// Applies `lines`. Errors point into the `actions` field under `parent_path`.
+/// Applies `lines`. An error's path is that of the failing line in the `actions` field under
+/// `parent_path`.
 fn replay_saved_lines(
     run: &mut RunTree,
     parent_path: &FieldPath,
@@ -212,8 +216,9 @@ impl RunTree {
         if text.starts_with(TimedLine::PREFIX) {
             self.apply_timed_line(&text.parse()?)?;
         } else if let Ok(action) = parse_action(text, self.world()) {
-            // A fast path for a single action, which is what each line of a saved run holds.
-            // `parse_actions` is slower, because it tries each action on a copy of the world.
+            // Try the line as a single action first, because each line of a saved run is one
+            // action. `parse_actions` is slower, because it tries each action on a copy of the
+            // world.
             self.apply(action).map_err(ActionError::new)?;
         } else {
             for action in parse_actions(text, self.world())? {

@@ -27,8 +27,9 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// one of the classes below, and earlier classes are served first. Within a class, the oldest
 /// message goes first.
 ///
-/// 1. Links between the acceptors and a leader in phase 1, replies before requests. Of the
-///    acceptors that will make up its quorum, the one with the latest vote is asked last.
+/// 1. Links between the acceptors and a leader in phase 1, replies before requests. Among the
+///    acceptors that will make up the leader's quorum, the one with the latest vote gets its `p1a`
+///    last. A single step then shows both its report and the effect on the leader's proposal.
 /// 2. Links that carry a rejection.
 /// 3. Other links to leaders, replicas and clients, and from a leader that has been replaced but
 ///    is still active.
@@ -47,13 +48,15 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// the schedule elect a leader, retransmit what was lost, or submit the next command. A failed
 /// leader is replaced only after a ping and a timeout.
 ///
-/// As an exception, an election doesn't wait for the messages of crashed senders (class 7). The new
-/// leader therefore finds the votes as they were at the time of the crash.
+/// As an exception, an election starts even if messages from crashed senders (class 7) are still in
+/// flight. The new leader therefore finds the votes as they were at the time of the crash.
 ///
-/// The schedule never restarts a node or heals the network. A cluster is
-/// [stuck](ProgressVerdict::Stuck) if it can decide no new command. The schedule then only delivers
-/// what is in flight, unless a leader can still finish a slot that it has begun. The result is
-/// `None` when a stuck cluster has nothing left to do, or when every client is waiting for
+/// The schedule never restarts a node or heals the network, so a cluster can get
+/// [stuck](ProgressVerdict::Stuck), which means that it can't decide any new command. In a stuck
+/// cluster, the schedule only delivers the messages in flight, unless a leader can still finish a
+/// slot that it has begun.
+///
+/// Returns `None` if a stuck cluster has nothing left to do, or if every client is waiting for
 /// something that can't arrive.
 pub fn suggested_action(run: &RunTree, submission_mode: CommandSubmissionMode) -> Option<Action> {
     let (world, queue) = (run.world(), &run.nodes.current().message_queue);

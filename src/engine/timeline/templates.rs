@@ -1,9 +1,10 @@
 //! Decides what happens to the added processes when a run is replayed in a larger cluster.
 //!
 //! The original run has no steps for an added process, such as A3 after going from three acceptors
-//! to five. A3 therefore imitates an old process of the same role, its *template*. It joins the
-//! template's side of a partition, and gets a message whenever the template does. It does not
-//! imitate a crash, or a partition that cuts only one leader's links.
+//! to five. A3 therefore imitates an old process of the same role, its *template*. A3 joins the
+//! template's side of a partition, and gets a message whenever the template does. There are two
+//! exceptions. An added process doesn't crash with its template, and an added leader stays
+//! connected if a partition cuts only its template's links.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,9 +27,10 @@ pub(super) struct Templates {
 impl Templates {
     /// Picks templates for the processes that `new` adds to `old`. `steps` is the original run.
     ///
-    /// Templates are assigned round-robin. Any two of three acceptors, together with their
-    /// imitators, are thus still a majority of five, seven or nine. The processes with the fewest
-    /// faults are used as templates first, so that few added processes inherit a fault.
+    /// Templates are assigned round-robin, so that a majority in the original usually stays a
+    /// majority in the replay. For example, any two of three acceptors, together with their
+    /// imitators, are a majority of five, seven or nine. The processes with the fewest faults are
+    /// used as templates first, so that few added processes inherit a fault.
     pub(super) fn new(old: Cluster, new: Cluster, steps: &[&Step]) -> Self {
         let crashed = crashed_or_restarted_processes(steps);
         let partitions =
@@ -36,9 +38,9 @@ impl Templates {
         let rank = |process: &ProcessId| {
             let cut_links = count_cut_links(*process, old, &partitions);
             let has_crashed = crashed.contains(process);
-            // This orders three acceptors as A2, A0, A1. With five, A3 then imitates A2, and A4
-            // imitates A0. Runs usually use A0 and A1 as their quorum, which thus becomes A0, A1
-            // and A4: exactly a majority of five.
+            // The tiebreak orders three acceptors as A2, A0, A1. In a cluster of five, A3 then
+            // imitates A2, and A4 imitates A0. Most runs use A0 and A1 as their quorum. In the
+            // replay, that quorum becomes A0, A1 and A4, which is exactly a majority of five.
             let tiebreak = (process.index() % 2, Reverse(*process));
             (cut_links, has_crashed, tiebreak)
         };

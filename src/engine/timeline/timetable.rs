@@ -43,9 +43,9 @@ pub enum TimetableError {
     },
 }
 
-/// A run that can play a timetable. It is implemented by [`RunTree`], which keeps its steps, and by
-/// [`Simulation`] and [`UnrecordedRun`], which don't. A timetable leads to the same steps in all
-/// three.
+/// A run that can play a timetable. This trait is implemented by [`RunTree`], which keeps its
+/// steps, and by [`Simulation`] and [`UnrecordedRun`], which don't. A timetable leads to the same
+/// steps in all three.
 pub trait TimedRun {
     /// Returns the current world and its clock. The clock is `None` if timed mode is off.
     fn world_and_clock(&self) -> (&World, Option<&Clock>);
@@ -121,7 +121,8 @@ pub trait TimedRun {
         Ok(())
     }
 
-    /// Plays `lines`. Errors point into the `timetable` field under `parent_path`.
+    /// Plays `lines`. An error's path is that of the failing line in the `timetable` field under
+    /// `parent_path`.
     ///
     /// # Errors
     ///
@@ -168,8 +169,8 @@ impl TimedRun for Simulation {
     }
 }
 
-/// A [`Simulation`] with the size limit of a [`RunTree`], so that a tree can record the same
-/// timetable later.
+/// A [`Simulation`] that has the same size limit as a [`RunTree`]. If a timetable plays to its end
+/// here, it is therefore small enough for a tree to record later.
 #[derive(Clone, Debug)]
 pub struct UnrecordedRun {
     simulation: Simulation,
