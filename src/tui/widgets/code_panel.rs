@@ -37,7 +37,8 @@ pub(super) struct CodePanel {
 }
 
 impl CodePanel {
-    /// Lays out the first handler of `code`, and as many further ones as fit in `max_height` rows.
+    /// Lays out the first handler of `code`, and as many further handlers as fit in `max_height`
+    /// rows.
     pub(super) fn new(code: &OwnerCode, width: u16, max_height: u16) -> Self {
         let mut handlers = code.lines.chunk_by(|_, next| !next.is_header);
         let mut line_count = handlers.next().map_or(0, <[_]>::len);

@@ -11,7 +11,8 @@ use super::{cluster, main_content};
 use crate::tui::app::App;
 use crate::tui::scene::{MainContent, Scene};
 
-/// The size of a figure with a plot or a lesson's panels, neither of which has a natural size.
+/// The size of a figure that shows a plot or a lesson's panels. Unlike the cluster, these have no
+/// natural size.
 const DEFAULT_FIGURE_SIZE: (u16, u16) = (80, 18);
 
 /// Renders the whole screen at the given size, in columns and rows.
@@ -86,7 +87,8 @@ fn can_merge_cells(left: &Cell, right: &Cell) -> bool {
 /// Returns the edges that a box-drawing `symbol` connects to the center of its cell, and whether
 /// its lines are heavy. Returns `None` for any other symbol.
 pub fn box_drawing_sides_and_weight(symbol: &str) -> Option<(Borders, bool)> {
-    // A dashed symbol such as `╌` is listed for only one side, so half of its cell stays blank.
+    // A dashed symbol such as `╌` is listed for only one side. The other half of its cell then
+    // stays blank, and forms the gap between two dashes.
     const SYMBOLS_BY_SIDE: [(Borders, &str); 4] = [
         (Borders::TOP, "│╰└╯┘├┤┴┼╎┆┊┃┗┛┣┫┻╋┷╏┇┋"),
         (Borders::BOTTOM, "│╭┌╮┐├┤┬┼┃┏┓┣┫┳╋┯"),

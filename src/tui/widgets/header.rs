@@ -28,8 +28,8 @@ use crate::tui::app::App;
 use crate::tui::scene::{RunView, Scene, TextPlacement};
 
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
-/// The width reserved for the verdict on progress. It fits the short form of any verdict, such as
-/// "stuck" without the reason.
+/// The width reserved for the verdict on progress. It is enough for the short form of any verdict,
+/// such as "stuck" without the reason.
 const MIN_PROGRESS_WIDTH: u16 = 14;
 /// The minimum width for the title. With fewer columns available, the title is left out.
 const MIN_TITLE_WIDTH: u16 = 7;
@@ -61,7 +61,8 @@ fn draw_violation_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buf
     right.right_aligned().render(inner, buf);
 }
 
-/// Draws the header of free play. The verdicts get room first, then the title and the headline.
+/// Draws the header of free play. Space is allocated to the verdicts first, then to the title, and
+/// last to the headline.
 fn draw_free_play_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     let inner = area.inner(Margin::new(1, 0));
     let width_left_by = |line: &Line<'_>| inner.width.saturating_sub(line.width() as u16 + 2);

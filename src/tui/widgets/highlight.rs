@@ -77,7 +77,7 @@ pub(super) fn line_with_merged_spans<'a>(
 
 fn token_style(token: &str, style: Style, command_style: CommandStyle) -> Style {
     // Don't color text that is in reverse video or has a colored background. In reverse video the
-    // color would become the background, and on a colored background it would be unreadable.
+    // color would become the background, and on a colored background the text would be unreadable.
     if style.add_modifier.contains(Modifier::REVERSED) || style.bg.is_some() {
         return style;
     }

@@ -105,7 +105,8 @@ fn draw_hints(hints: &[KeyHint], gap: u16, area: Rect, buf: &mut Buffer, clicks:
     }
 }
 
-/// Returns the width of [`hint_line`] without building the line, because this is called often.
+/// Returns the width of [`hint_line`]. This function is called often, so it avoids building the
+/// line.
 fn hint_width(hint: &KeyHint) -> u16 {
     display_width(&hint.keys) + "[] ".len() as u16 + display_width(&hint.label)
 }

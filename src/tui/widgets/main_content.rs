@@ -28,11 +28,11 @@ use super::{ClickAreas, cluster};
 use crate::lesson::TimedPart;
 use crate::tui::scene::{MainContent, Scene};
 
-/// The number of rows to reserve for the code panel, if there is room. The panel gets them even
-/// when its code is shorter, so that the boxes above it don't move from step to step.
+/// The number of rows to reserve for the code panel, if there is room. The rows are reserved even
+/// when the code is shorter, so that the boxes above the panel don't move from step to step.
 const RESERVED_CODE_ROWS: u16 = 12;
-/// The rows that are kept for the messages between the boxes. The code takes them only if its first
-/// handler would not fit otherwise.
+/// The number of rows to reserve between the boxes, for messages. The code panel takes these rows
+/// only if its first handler would not fit otherwise.
 const RESERVED_MESSAGE_ROWS: u16 = 2;
 const MAX_PANEL_WIDTH: u16 = 90;
 

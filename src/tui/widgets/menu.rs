@@ -37,7 +37,8 @@ const OPTIONS_WIDTH: u16 = 48;
 /// The number of rows that a popup always leaves uncovered, even if its list then has to scroll.
 const MIN_ROWS_AROUND_POPUP: u16 = 4;
 /// The minimum height of the footer in the options and the fault menu: a horizontal line and three
-/// rows of text. Most explanations fit, so the popup keeps its height as the selection moves.
+/// rows of text. Most explanations fit in three rows, so the popup keeps its height as the
+/// selection moves.
 const EXPLANATION_ROWS: u16 = 4;
 /// The fault menu has this many groups in each of its columns, so that it needn't scroll.
 const FAULT_GROUPS_PER_COLUMN: usize = 2;
@@ -78,8 +79,8 @@ pub(super) fn draw_popup(app: &App, backdrop: Rect, buf: &mut Buffer, clicks: &m
     let area = backdrop.centered(Max(size.width), Max(size.height.min(max_height)));
 
     let contents = popup::draw_frame(&list.title, area, backdrop, buf, clicks);
-    // A click outside the popup closes it, unless it is the options menu. Closing that menu
-    // discards the user's changes, and a stray click must not do that.
+    // A click outside a popup closes the popup. The options menu is the exception, because closing
+    // it discards the user's changes, and a stray click must not do that.
     if !matches!(overlay, Overlay::Options(_)) {
         clicks
             .extend(popup::areas_around(area, backdrop).map(|area| (area, ClickTarget::Backdrop)));

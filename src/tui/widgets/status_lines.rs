@@ -99,11 +99,11 @@ pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
 /// Returns the number of rows allocated to each line.
 ///
 /// Urgent lines get their rows first, and may exceed `usual_height`. Each remaining line then gets
-/// one row, in order of importance. Any rows that are left go to the lines that need more, in the
-/// same order.
+/// one row, in order of importance. Any rows that are left go to the lines that need more than one
+/// row, again in order of importance.
 ///
-/// A notice may take up to two thirds of `available_height`, because it disappears at the next key
-/// press.
+/// A notice may take up to two thirds of `available_height`. That much is acceptable because the
+/// notice disappears at the next key press.
 fn allocate_status_rows(
     lines: &[WrappedStatusLine],
     usual_height: u16,

@@ -113,11 +113,12 @@ fn wrap_options<'a>(width: u16) -> textwrap::Options<'a> {
     textwrap::Options::new(width.into()).word_separator(WordSeparator::Custom(unbreakable_parts))
 }
 
-/// Splits `text` at the places where a line may break: after spaces, and next to a wide (such as
-/// Chinese) character where Unicode's rules allow it.
+/// Splits `text` into the parts that wrapping must keep together. A line may break after a space.
+/// It may also break before or after a wide character, such as a Chinese one, if Unicode's
+/// line-breaking rules allow a break there.
 ///
-/// Unicode's rules aren't applied to other text, because they would break `slides/31` at the slash,
-/// or separate a command's name from the invisible mark before it.
+/// Those rules aren't applied to the rest of the text, because they would break `slides/31` at the
+/// slash, or separate a command's name from the invisible mark before it.
 fn unbreakable_parts(text: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
     let after_spaces = text.match_indices(' ').map(|(index, _)| index + 1);
     let word_starts = after_spaces.filter(|&index| !text[index..].starts_with(' '));
@@ -153,8 +154,8 @@ pub(super) fn nth_row(area: Rect, index: u16) -> Rect {
     Rect::new(area.x, area.y + index, area.width, 1).intersection(area)
 }
 
-/// Returns areas of the given `widths` from the left of `row`, `gap` columns apart. Unlike a
-/// `Layout`, it clips the areas that don't fit instead of shrinking all of them.
+/// Returns areas of the given `widths`, starting at the left of `row` and `gap` columns apart.
+/// Areas that don't fit are clipped, whereas a `Layout` would shrink all of the areas.
 pub(super) fn clipped_column_areas(
     widths: impl Iterator<Item = u16>,
     gap: u16,

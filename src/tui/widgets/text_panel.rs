@@ -27,8 +27,8 @@ use crate::engine::narration::VoteGrid;
 use crate::lesson::format::strip_inline_markdown;
 use crate::tui::app::{ChoiceRow, ClickTarget, Grade, Key, TextPanel};
 
-/// The minimum height of the panel: the separator plus four lines. Most texts fit in that, so the
-/// cluster rarely moves from page to page.
+/// The minimum height of the panel: the separator plus four lines. The text of most pages fits in
+/// that height, so the cluster rarely moves from page to page.
 const MIN_HEIGHT: u16 = 5;
 /// Maximum panel height at which the vote grid is still shown beside the text.
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
@@ -76,9 +76,9 @@ impl TextPanelHeight {
         Self { height, needed_height }
     }
 
-    /// Makes the panel of `text` tall enough for any of `page_texts`, so that the cluster doesn't
-    /// move when the text changes. The panel doesn't grow beyond `spare_rows`, the number of rows
-    /// that the boxes don't need.
+    /// Makes the panel that shows `text` tall enough for any of `page_texts`, so that the cluster
+    /// doesn't move when the text changes. The panel doesn't grow beyond `spare_rows`, the number
+    /// of rows that the boxes don't need.
     pub(super) fn grown_to_fit(
         self,
         page_texts: &[(TextPanel, Option<VoteGrid>)],
@@ -99,8 +99,8 @@ impl TextPanelHeight {
     }
 }
 
-/// Returns a copy of `text`. Once the right answer is shown, the copy keeps only that choice and
-/// the selected one.
+/// Returns a copy of `text` that may need fewer rows. If the right answer has been revealed, the
+/// copy keeps only the right choice and the selected choice.
 pub(super) fn without_choices_that_are_ruled_out(text: &TextPanel) -> TextPanel {
     let mut trimmed = text.clone();
     if text.choices.iter().any(|choice| choice.grade == Some(Grade::Right)) {
@@ -135,7 +135,8 @@ pub(super) fn draw(
     }
     let text = if required_panel_height(text, area.width) <= area.height { text } else { trimmed };
     // Leave out the separator if the grade's banner is the first row, because the banner already
-    // sets the panel apart. Also leave it out if there is no room for both.
+    // sets the panel apart. If the banner is further down, draw the separator only if there is a
+    // spare row.
     let has_spare_row = required_panel_height(text, area.width) < area.height;
     let has_separator = text.grade.is_none() || has_spare_row && !text.explanation.is_empty();
     let borders = if has_separator { Borders::TOP } else { Borders::NONE };
@@ -218,8 +219,9 @@ pub(super) fn draw_text_only_page(
     draw_prose(&text.markdown, body.centered_horizontally(Constraint::Length(widest)), 0, buf)
 }
 
-/// Draws the text and its explanation, and the choices at the bottom of `area`. If there are too
-/// few rows, the area for the choices shrinks first, because ↑ and ↓ can scroll through them.
+/// Draws the text and its explanation at the top of `area`, and the choices at the bottom. If there
+/// are too few rows, the area for the choices shrinks first, because the user can scroll through
+/// the choices with ↑ and ↓.
 pub(super) fn draw_text_and_choices(
     text: &TextPanel,
     banner_width: u16,
@@ -362,7 +364,7 @@ fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
     }
 }
 
-/// Returns the width of `choice` with its number, if it isn't wrapped.
+/// Returns the width that `choice` needs to fit on one row, including its `[1] ` prefix.
 fn choice_width(choice: &ChoiceRow) -> u16 {
     let text_width = u16::try_from(choice_paragraph(choice).width()).unwrap_or(u16::MAX);
     text_width.saturating_add(CHOICE_INDENT)

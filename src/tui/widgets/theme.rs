@@ -158,8 +158,9 @@ pub(super) fn colors_for_command_mark(mark: char) -> Option<&'static CommandColo
     Some(&COMMAND_COLORS[index])
 }
 
-/// Returns `style` in reverse video, with its foreground and background colors swapped. A fill
-/// therefore looks the same as before, but still stands out when colors are turned off.
+/// Returns `style` in reverse video, with its foreground and background colors swapped. The two
+/// swaps cancel out, so a fill looks the same as before. When colors are turned off, the reverse
+/// video remains and makes the text stand out.
 pub(super) const fn reversed_keeping_fill(style: Style) -> Style {
     Style { fg: style.bg, bg: style.fg, ..style }.reversed()
 }
@@ -185,9 +186,9 @@ pub struct DisplayOptions {
     pub is_high_contrast: bool,
     /// Uses only ASCII characters.
     pub is_ascii: bool,
-    /// Draws uncolored dim text in gray, except in monochrome or high-contrast mode. Some terminals
-    /// ignore the dim attribute, and others only darken the text, which has no effect on black
-    /// text.
+    /// Draws uncolored dim text in gray, except in monochrome or high-contrast mode. This is needed
+    /// because some terminals ignore the dim attribute. Others dim text by darkening it, which has
+    /// no effect on black text.
     pub dims_with_gray: bool,
 }
 
@@ -258,7 +259,8 @@ impl DisplayOptions {
 }
 
 /// Replaces each `≠` in `row` with `!=` if there is room for the extra character. There is room if
-/// the ASCII text after the symbol has two consecutive spaces, one of which is then removed.
+/// the ASCII text after the symbol has two consecutive spaces. One of those spaces is removed, so
+/// that the rest of the row stays aligned.
 fn spell_out_not_equal(row: &mut [Cell]) {
     for x in 0..row.len() {
         if row[x].symbol() != "≠" {

@@ -43,8 +43,8 @@ use crate::tui::widgets::theme;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN, VIOLATION};
 
 pub(super) const LOG_LABEL_WIDTH: u16 = 7;
-/// The width of the log grid in [`draw_log_below_divider`]. It fits five slots, and leaves room for
-/// the vote grid.
+/// The width of the log grid in [`draw_log_below_divider`]. It is enough for five slots, and leaves
+/// room for the vote grid.
 const LOG_WIDTH_BELOW_DIVIDER: u16 = 27;
 const MIN_LOG_CELL_WIDTH: u16 = 4;
 const MAX_LOG_CELL_WIDTH: u16 = 8;
@@ -143,8 +143,8 @@ pub(super) fn chosen_cell_span(
 }
 
 /// Returns the text of `cell`. If the text and a gap don't fit in `cell_width` columns, only the
-/// command's name is shortened. Any `?`, parentheses or dashes are kept. Without them, the command
-/// would appear to have been performed.
+/// command's name is shortened. Any `?`, parentheses or dashes are kept, because a bare name would
+/// mean that the command has been performed.
 pub(super) fn log_cell_span(
     run_view: &RunView<'_>,
     cell: LogCell,
@@ -269,7 +269,7 @@ impl VoteGrid {
         let acceptor_count = self.acceptors.len() as u16;
         let max_rows = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
         // A long command name may leave no room for the "chosen" tag. The tag then goes below the
-        // rows. If the grid has no spare row for it, the name is truncated instead.
+        // rows. If the grid has no spare row for the tag, the name is truncated instead.
         let min_cells_width = acceptor_count * MIN_VOTE_CELL_WIDTH;
         let label_room_without_tag = (size.width + 1).saturating_sub(min_cells_width);
         let label_room_with_tag = label_room_without_tag.saturating_sub(TAG_WIDTH);

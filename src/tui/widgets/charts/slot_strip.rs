@@ -127,8 +127,8 @@ impl<'a> SlotStrip<'a> {
         log_row(Span::styled(label, DIM), cells, self.cell_width)
     }
 
-    /// Returns the chosen commands. While a question hides them, the row is blank, so that nothing
-    /// moves when the answer is shown.
+    /// Returns the row of chosen commands. While a question hides those commands, the row is blank
+    /// rather than omitted, so that nothing moves when the answer is shown.
     fn chosen_row(&self) -> Line<'static> {
         if !self.run_view.view.shows_concept(HideableConcept::Chosen) {
             return Line::default();

@@ -27,8 +27,8 @@ use crate::tui::widgets::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// The width of the vertical axis with its numbers.
 const SCALE_WIDTH: u16 = 6;
-/// The number of rows that the events' labels may not use. They hold the title, the axis and two
-/// rows of bars.
+/// The number of rows that are reserved for the title, the axis and two rows of bars. The events'
+/// labels may not use these rows.
 const MIN_HEIGHT_WITHOUT_LABELS: u16 = 4;
 /// The minimum height at which elections get their own row. In a shorter plot, they are marked on
 /// the time axis.
@@ -99,8 +99,9 @@ impl Widget for ThroughputPlot<'_> {
 }
 
 impl ThroughputPlot<'_> {
-    /// Returns the longest time that a plot of `width` columns can show with a bar for each second.
-    /// A bar that averages two seconds would hide a short outage.
+    /// Returns the longest time span that a plot of `width` columns can show with a bar for each
+    /// second. In a longer span, a bar would average over several seconds, which could hide a short
+    /// outage.
     pub(crate) fn max_duration(width: u16) -> Duration {
         Duration::from_secs(width.saturating_sub(SCALE_WIDTH).max(1).into())
     }

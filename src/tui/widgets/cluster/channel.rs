@@ -307,11 +307,15 @@ fn bus_depths<'f, 't>(fans: &'f [Fan<'t>], usual_depth: u16) -> Vec<(&'f Fan<'t>
     depths
 }
 
-/// Returns the index of the fan whose bus has to be nearest the hubs. That is the bus that passes
-/// the fewest ports.
+/// Returns the index of the fan whose bus should be nearest the hubs.
 ///
-/// The trail of a delivered reply is favored, because putting its bus in its label's row saves a
-/// row. The trail therefore wins a tie, and the ports of other hubs don't count against it.
+/// Each fan's score is the number of ports that lie within the horizontal extent of its bus,
+/// widened by one cell on each side. The lowest score wins, because the nearest bus crosses the
+/// stem of every other port that it passes.
+///
+/// The trail of a delivered reply is favored in two ways: its score counts only the ports of its
+/// own hub, and it wins a tie. The reason is that the trail's bus can then share a row with the
+/// delivered label, which saves a row.
 fn outermost(fans: &[&Fan<'_>]) -> Option<usize> {
     fans.iter().position_min_by_key(|fan| {
         let passed =

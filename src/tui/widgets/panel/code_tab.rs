@@ -80,8 +80,8 @@ pub(crate) fn code_rows(line: &ExecutedLine, width: u16) -> Vec<Line<'static>> {
     rows.into_iter().map(styled).collect()
 }
 
-/// Returns the rows of `line`, followed by its values starting at `column`. If the values don't fit
-/// there, they start right after the code, or else on a new row.
+/// Returns the rows of `line`, followed by its values. The values start at `column` if they fit
+/// there. The second choice is right after the code, and the last resort is a new row.
 fn annotated_code_rows(line: &ExecutedLine, column: u16, width: u16) -> Vec<Line<'static>> {
     let (mut rows, indent) = (code_rows(line, width), continuation_indent(line));
     let values = line.annotations.iter().take(MAX_VALUES_PER_LINE).join("; ");

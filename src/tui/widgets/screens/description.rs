@@ -24,8 +24,8 @@ use crate::tui::scene::{Scene, StatusLine, StatusLineTopic};
 use crate::tui::widgets::header::rule_change_label;
 use crate::tui::widgets::help::spell_out_key;
 
-/// The maximum number of steps that one announcement narrates. Violations in the other steps are
-/// still announced.
+/// The maximum number of steps that one announcement narrates. If there are more, the oldest steps
+/// are skipped, but their violations are still announced.
 const MAX_NARRATED_STEPS: u32 = 30;
 /// The maximum number of new keys in one announcement, which is about as many as fit in the key
 /// bar. The full description lists every available key.
@@ -172,8 +172,8 @@ fn to_lines<'a>(passages: impl Iterator<Item = &'a String>) -> Vec<String> {
     lines.map(|line| line.replace(Notation::is_mark, "")).collect()
 }
 
-/// Returns the title and the position in a lesson. If no lesson is guiding the run, it adds the
-/// step number, the virtual time and any violation.
+/// Returns the title and the position in a lesson. If no lesson is guiding the run, the result also
+/// has the step number, the virtual time and any violation.
 fn describe_header(app: &App, scene: Option<&Scene<'_>>) -> String {
     let heading = app.heading();
     let mut parts = vec![heading.title, heading.earlier_work.to_owned(), heading.position];
@@ -197,8 +197,8 @@ fn describe_status(line: StatusLine, scene: Option<&Scene<'_>>) -> String {
     }
 }
 
-/// Returns a line for each violation in the last step. The status line shows only the first
-/// violation.
+/// Returns a line for each violation in the last step. These lines replace the status line, which
+/// shows only the first violation.
 fn describe_last_step_violations(scene: &Scene<'_>) -> String {
     let last_step = scene.run_view.run.get_or_replay().last_step().into_iter();
     let violations = last_step.flat_map(|step| scene.run_view.describe_violations_of(step));

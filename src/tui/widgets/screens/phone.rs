@@ -39,11 +39,13 @@ use crate::tui::widgets::{
 
 /// Maximum height of a section.
 const MAX_ROWS: u16 = 200;
-/// The width at which a section is rendered if the browser will wrap its lines.
+/// The width of a section whose lines the browser will wrap. It is very large, so that the lines
+/// aren't wrapped or cut off before the browser gets them.
 const WIDTH_BEFORE_WRAPPING: u16 = 600;
 const PANEL_ROWS: u16 = 24;
-/// The height of a panel that lists steps. The current step is near the end of the list, so the
-/// whole list has to fit on the screen below the cluster.
+/// The height of a panel that lists steps. It is small so that the whole list fits on the screen
+/// below the cluster. Otherwise the current step, which is near the end of the list, would be out
+/// of view.
 const STEP_LIST_PANEL_ROWS: u16 = 9;
 /// The maximum width of a short choice. Such a choice fits on two lines in a half-width button.
 const MAX_SHORT_CHOICE_WIDTH: u16 = 26;
@@ -64,8 +66,9 @@ pub struct PhoneSection {
     /// The clamped scroll position, if this section is the tabbed panel. Pass it to
     /// [`App::set_panel_fit_and_scroll`].
     pub panel_scroll: Option<isize>,
-    /// Whether it narrates the student's last step in a task, and so should be scrolled into view.
-    /// After a mistake it is `false`, because the explanation of the mistake matters more.
+    /// Whether this section narrates the student's last step in a task, and so should be scrolled
+    /// into view. This is `false` after a mistake, because the explanation of the mistake matters
+    /// more.
     pub narrates_task_step: bool,
 }
 
@@ -107,7 +110,8 @@ pub fn render_cluster_if_visible(
     Some((rows, targets))
 }
 
-/// Returns `true` if the open menu is long, or has to share the screen with a phone's keyboard.
+/// Returns `true` if the open menu needs the cluster's space, because the menu is long or has to
+/// share the screen with a phone's keyboard.
 const fn is_cluster_replaced_by_menu(app: &App) -> bool {
     matches!(app.overlay(), Some(Overlay::Help(_) | Overlay::Picker(_) | Overlay::FaultMenu(_)))
 }
@@ -183,8 +187,8 @@ pub fn render_tap_targets(app: &App) -> Option<PhoneSection> {
     }
 }
 
-/// Returns a row to tap for each of `nodes`. The user can't always tap a node's box, because a page
-/// may not draw it.
+/// Returns a row to tap for each of `nodes`. The rows are needed because a lesson's page may hide a
+/// node's box, which the user would otherwise tap.
 fn node_list_section(nodes: &[Machine]) -> PhoneSection {
     let size = Size::new(WIDTH_BEFORE_WRAPPING, nodes.len() as u16);
     PhoneSection::render_wrappable(size, |area, buf, clicks| {
@@ -303,8 +307,8 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     let chosen_headline = scene.and_then(|scene| scene.chosen_headline.as_ref());
     let mut lines = Vec::from_iter(chosen_headline.map(|text| highlight_notation(text, PLAIN)));
     let mut status_lines = app.status_lines(scene);
-    // Put the notice first. It may explain why a tap was refused, and at the end of the section it
-    // could be off the screen.
+    // Put the notice first, because it may explain why a tap was refused. At the end of the
+    // section, the notice could be off the screen.
     status_lines.sort_by_key(|line| line.topic != StatusLineTopic::Notice);
     for line in status_lines {
         let text = match line.topic {
@@ -330,8 +334,8 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
 /// Returns the open menu, the home menu, the open panel or the lesson's text, whichever applies
 /// first.
 fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<PhoneSection> {
-    // Keep showing a task's instruction while a prompt is open, because it may say what to enter.
-    // The prompt needs no room in this section.
+    // Keep showing a task's instruction while a prompt is open, because the instruction may say
+    // what to enter. The prompt needs no room in this section.
     let is_prompt =
         matches!(app.overlay(), Some(Overlay::TargetPrompt(_) | Overlay::CommandLine(_)));
     let menu = app.overlay().filter(|_| !(is_prompt && is_in_task(app)));

@@ -22,8 +22,9 @@ use crate::tui::scene::{MainContent, Scene};
 use crate::tui::widgets::text::role_name;
 
 const MAX_LISTED_MESSAGES: usize = 20;
-/// The maximum number of list entries to read out in free play. Lists grow without limit there. The
-/// panel's State tab has more of the older entries.
+/// In free play, only this many of the newest entries of a list field, such as `proposals`, are
+/// read out. The limit is needed because such lists keep growing as the run goes on. The user can
+/// hear more entries in the panel's State tab.
 const MAX_ENTRIES_IN_FREE_PLAY: usize = 3;
 
 pub(super) fn describe_picture(scene: &Scene<'_>) -> Vec<String> {
@@ -71,7 +72,8 @@ fn describe_boxes(notation: Notation, picture: &ClusterPicture<'_>) -> Vec<Strin
 }
 
 /// Returns a leader's election countdown as a separate passage. The countdown changes at every
-/// step. If it were part of the box's passage, the whole box would be announced again each time.
+/// step, so including it in the passage for the leader's box would make every step announce the
+/// whole box again.
 fn describe_countdown(node: &ProcessBox) -> Option<String> {
     let (detector, time_left) = node.election_countdown?;
     let (leader, pings) = (node.name.process, detector.unanswered_pings);
@@ -192,8 +194,8 @@ fn describe_vote_row(row: &PValueVoteRow, grid: &VoteGrid) -> String {
 }
 
 /// Returns one line per message that is in flight or has just been lost, sorted by digit and then
-/// by age. If there are too many messages, keeps those with a digit and then the most prominent
-/// ones.
+/// by age. If there are too many messages to list, those with a digit have priority, followed by
+/// the most prominent of the others.
 fn describe_messages(notation: Notation, picture: &ClusterPicture<'_>) -> Vec<String> {
     let mut listed: Vec<_> = picture.messages.iter().enumerate().collect();
     listed.retain(|(_, message)| !message.is_just_delivered());

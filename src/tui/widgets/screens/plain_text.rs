@@ -35,7 +35,8 @@ pub(super) fn home_passages(app: &App) -> Vec<String> {
     vec![menu, format!("Selected: {selected}")]
 }
 
-/// Returns the contents of `overlay`, without its explanation, which is in the status lines.
+/// Returns the contents of `overlay`. Its explanation is left out, because the status lines already
+/// include the explanation.
 pub(super) fn overlay_passages(overlay: &Overlay) -> Vec<String> {
     let typed = overlay.text_input().map(TextInput::text).unwrap_or_default();
     let menu::PlainTextMenu { title, selection, rows } =
@@ -194,7 +195,7 @@ fn sequence_diagram_as_sentences(run_view: &RunView<'_>, first_step: u32) -> Vec
     sentences
 }
 
-/// Returns the grade of `text` with its explanation, or its hint.
+/// Returns the feedback in `text`: either a grade with its explanation, or a hint.
 pub(super) fn feedback_passage(text: &TextPanel) -> Option<String> {
     let grade = text.grade.map(|grade| match grade {
         Grade::Right => "Right.".to_owned(),

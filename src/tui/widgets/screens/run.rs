@@ -153,16 +153,16 @@ struct RunScreen<'a> {
     panel: PanelPlace,
     panel_state: PanelState,
     /// Whether a page shows a sequence diagram or a table of costs on a screen that is shorter than
-    /// the standard size. That content then also gets the rows that the narration and the text
-    /// don't use. Without those rows, a diagram would have no room for the brackets that mark the
-    /// phases.
+    /// the standard size. If so, the diagram or table also gets any rows that the narration and the
+    /// text don't use. Without those rows, a diagram would have no room for the brackets that mark
+    /// the phases.
     is_diagram_cramped: bool,
 }
 
 impl RunScreen<'_> {
     /// Draws the main content, the narration and the lesson's text, and returns the area of the
-    /// narration. If the narration is longer than `narration_rows`, it first takes the rows that
-    /// the text doesn't need, and then takes rows from the cluster.
+    /// narration. If the narration needs more than `narration_rows`, the extra rows come first from
+    /// the unused rows of the text panel, and then from the cluster.
     fn draw_main_area(
         &self,
         narration_rows: u16,
@@ -296,8 +296,8 @@ impl RunScreen<'_> {
         key_bar::draw_hint_row(self.app, hints, row, buf, &mut state.clicks);
     }
 
-    /// Draws the text, and below it the vote grid and the boxes if they fit. Returns `true` if all
-    /// of the text fits.
+    /// Draws the text. The vote grid and the boxes go below the text if there is room for them.
+    /// Returns `true` if all of the text fits.
     fn draw_text_above_cluster(
         &self,
         text: &TextPanel,
@@ -419,8 +419,8 @@ const MIN_WIDTH_FOR_SIDE_COLUMN: u16 = 120;
 const MIN_SIDE_COLUMN_WIDTH: u16 = 39;
 /// The border and the padding of the side column.
 const SEPARATOR_WIDTH: u16 = 2;
-/// The width that a box needs beyond [`COMFORTABLE_BOX_WIDTH`] to fit a long message label above
-/// it.
+/// The extra width, on top of [`COMFORTABLE_BOX_WIDTH`], that makes a box as wide as a long message
+/// label.
 const EXTRA_BOX_WIDTH_FOR_LONG_LABELS: u16 = 6;
 /// The largest size of a screen without a panel, such as a slide.
 const MAX_SLIDE_SIZE: Size = Size::new(100, 30);

@@ -35,12 +35,14 @@ use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::draw_lines;
 use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 
-/// The limit on the rows of a figure, which keeps its buffer small.
+/// The maximum number of rows in a figure. The whole figure is drawn into one buffer, so this
+/// limits memory use.
 const MAX_ROWS: usize = 5_000;
-/// The limit on the width of the text beside a step. Only long command names and values reach it.
+/// The maximum width of the text beside a step. Only text with long command names or values gets
+/// that wide.
 const MAX_CAPTION_WIDTH: u16 = 200;
-/// The number of rows above the first step. One row has the names of the processes. If a message
-/// was sent before the first step, its arrow starts in the other row.
+/// The number of rows above the first step. The top row has the names of the processes. The second
+/// row is where an arrow starts if its message was sent before the figure's first step.
 const HEADER_ROWS: u32 = 2;
 
 /// The error for a diagram that would be too long to be of use.
@@ -183,9 +185,10 @@ impl<'a> SequenceFigure<'a> {
         let mut line =
             Line::from(step_number_span(self.run_view.run.get_or_replay(), number).style(DIM));
         line.push_span(Span::styled(self.margin.time(number), DIM));
-        // Add "sent in step 2" unless the arrow shows when the message was sent. A graphical arrow
-        // slants down from its sending step, if the figure includes that step. An arrow drawn with
-        // characters is horizontal, so a reader assumes that the previous step sent the message.
+        // Add "sent in step 2" unless the arrow already shows when the message was sent. A
+        // graphical arrow shows that by starting in the row of the sending step, provided that the
+        // figure includes that step. An arrow drawn with characters is horizontal, so a reader
+        // assumes that the previous step sent the message.
         let first_evident_step = match rendering {
             ArrowRendering::Graphics => *self.step_numbers.start(),
             ArrowRendering::Characters => number - 1,

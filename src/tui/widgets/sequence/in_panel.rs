@@ -95,9 +95,9 @@ fn shown_processes_and_all_leaders(run_view: &RunView<'_>) -> Vec<ProcessId> {
     run_view.world().cluster().processes().filter(is_shown).collect()
 }
 
-/// Returns `true` if `process` takes part in any of the steps in `step_numbers`. It takes part if
-/// it acts, if it is the sender or receiver of a delivered or dropped message, or if a message to
-/// it is lost.
+/// Returns `true` if `process` takes part in any of the steps in `step_numbers`. A process takes
+/// part by acting, by being the sender or receiver of a delivered or dropped message, or by being
+/// the receiver of a message that is lost as soon as it is sent.
 pub(super) fn is_involved_in_steps(
     run_view: &RunView<'_>,
     step_numbers: RangeInclusive<u32>,
@@ -155,8 +155,8 @@ impl<'a> StepMargin<'a> {
 }
 
 /// Returns the caption of `steps`, which are either one step or the deliveries of one broadcast.
-/// For a delivery or a drop, the caption is the message. For any other step, it is a summary. A
-/// note such as "chosen" follows if it fits in `width` columns.
+/// The caption of a delivery or a drop is the message, and that of any other step is a summary. A
+/// note such as "chosen" is appended if the whole caption then still fits in `width` columns.
 pub(super) fn caption_of_steps(
     run_view: &RunView<'_>,
     steps: &[&Step],

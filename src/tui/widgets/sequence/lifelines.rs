@@ -14,8 +14,9 @@
 //! │              ◁────●     A1's reply is still in flight
 //! ```
 //!
-//! All delay lines of one sender share a column. Each line joins that column in the row in which
-//! its message was sent. Other arrows are drawn across the column.
+//! All delay lines of one sender share the column to the right of its lifeline. Each delay line
+//! enters that column in the row in which its message was sent. Other arrows are drawn on top of
+//! the column.
 //!
 //! A *mark* is a symbol on a lifeline, such as the `✗` above, that shows what a step does to that
 //! process.
@@ -36,7 +37,7 @@ use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN};
 /// The minimum distance between two lifelines, in columns.
 pub(super) const MIN_LIFELINE_SPACING: usize = 3;
 /// The minimum distance between lifelines at which a broadcast is drawn as a branching arrow. With
-/// less room, its branches would run into the delay lines.
+/// less room, the arrow's branches would run into the delay lines.
 pub(super) const MIN_SPACING_FOR_BROADCASTS: usize = 6;
 /// The distance from the point where a broadcast's arrow branches to the receiver's lifeline.
 const BRANCH_LENGTH: usize = 3;
@@ -207,8 +208,8 @@ const DELIVERY_MARK: &str = "•";
 const LIFELINE: StyledSymbol = ("│", DIM);
 const LOSS_MARK: StyledSymbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
 
-/// The row of a step. `None` means that the step happened before the diagram's first row. It
-/// compares as less than any row.
+/// The row of a step, or `None` if the step happened before the diagram's first row. `None`
+/// compares as less than any row, so earlier steps always compare as less.
 type StepRow = Option<usize>;
 
 /// When each copy of each message in flight was sent, oldest copy first. `T` is a step's number or
@@ -337,7 +338,8 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws a delay line down to row `end`. Without a `start`, it comes from above the diagram.
+    /// Draws a delay line from row `start` down to row `end`. If `start` is `None`, the line enters
+    /// from the top of the diagram.
     fn draw_delay_line(&mut self, column: usize, start: StepRow, end: usize) {
         self.delay_line_ends.insert((end, column));
         for row in start.unwrap_or(0)..=end {
@@ -429,8 +431,8 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws an arrowhead next to the receiver's lifeline, which is in column `to`. If a delay line
-    /// starts in the arrowhead's cell, the arrowhead moves onto the lifeline, unless the lifeline
-    /// has the mark of a rejection.
+    /// starts in that cell, the arrowhead is drawn on the lifeline instead, so that both are
+    /// visible. The arrowhead never replaces the mark of a rejection, though.
     fn draw_head(&mut self, row: usize, (from, to): (usize, usize), step: &Step, style: Style) {
         let (head, mut column) = if from < to { ("▶", to - 1) } else { ("◀", to + 1) };
         // Erase the mark of an ordinary delivery, because the arrow already shows the delivery.

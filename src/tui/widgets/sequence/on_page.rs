@@ -32,9 +32,9 @@ use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{draw_lines, role_name};
 use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN, leader_fill};
 
-/// The minimum height at which the labels go above the arrows. It fits the steps that decide one
-/// command. On a shorter screen, the diagram would begin with labels above the arrows and then have
-/// to switch to captions after a few steps.
+/// The minimum height at which the labels go above the arrows. This height is enough for all the
+/// steps that decide one command. On a shorter screen, the diagram would begin with labels above
+/// the arrows and then have to switch to captions after a few steps.
 const MIN_HEIGHT_FOR_LABELS_ABOVE_ARROWS: u16 = 16;
 /// The minimum height for a blank row above each label.
 const MIN_HEIGHT_FOR_GAPS: u16 = 22;
@@ -48,7 +48,8 @@ const BRACKET_WIDTH: u16 = 9;
 /// screen has room for more steps.
 const MAX_STEPS: u32 = 500;
 
-/// Draws the steps from `first_step` on. Every displayed process has a lifeline from the start.
+/// Draws the steps from `first_step` on. Every displayed process has a lifeline, even if it hasn't
+/// taken part in a step yet.
 pub(crate) fn draw(run_view: &RunView<'_>, first_step: u32, area: Rect, buf: &mut Buffer) {
     let processes: Vec<_> = run_view
         .world()
@@ -121,7 +122,8 @@ fn has_only_late_replies(run_view: &RunView<'_>, entry: &DiagramEntry<'_>) -> bo
     }
 }
 
-/// Returns `true` if `step` delivers the message of `entry` to another receiver.
+/// Returns `true` if `step` delivers the same message as `entry` to another receiver, so that both
+/// can be drawn as one broadcast.
 fn continues_broadcast(lifelines: &Lifelines<'_>, entry: &DiagramEntry<'_>, step: &Step) -> bool {
     let is_same_broadcast = |earlier: &&Step| match (earlier.action.class(), step.action.class()) {
         (ActionClass::Delivery(first), ActionClass::Delivery(second)) => {
@@ -335,8 +337,8 @@ impl<'a> LabeledDiagram<'a> {
     }
 
     /// Returns the column for a label that is `width` columns wide. The label goes to the right of
-    /// the processes involved in `entry` if it fits there, and otherwise to their left. That keeps
-    /// it from covering a mark, such as the `✗` of a crash.
+    /// the processes involved in `entry` or, if there is no room, to their left. Either way, the
+    /// label avoids covering their marks, such as the `✗` of a crash.
     fn column_beside_processes(&self, entry: &DiagramEntry<'_>, width: usize) -> usize {
         let processes = entry.steps().iter().flat_map(|step| step.action.involved_processes());
         let columns = processes.filter_map(|process| self.lifelines.column(process));
