@@ -98,7 +98,7 @@ pub fn split_page_suffix(name: &str) -> (&str, Option<usize>) {
 pub struct LinkedCodeLine {
     /// The text, indented by two spaces per level.
     pub text: &'static str,
-    /// The lesson and the page number (from 1) that explain this line. A line without its own
+    /// The lesson and the 1-based page number that explain this line. A line without its own
     /// explanation links to the same page as the line above. This is `None` for a heading.
     pub page: Option<(&'static Arc<Lesson>, usize)>,
 }

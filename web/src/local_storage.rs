@@ -67,8 +67,8 @@ pub(crate) fn lesson_source_key(lesson: &Lesson) -> String {
 pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     let mut library = ContentLibrary::default();
     let latest = stored.get(LATEST_PROGRESS_KEY).and_then(|key| stored.get_key_value(key));
-    // Load `latest` a second time at the end, because the library treats the last progress that it
-    // receives as the newest.
+    // The library assumes that the last lesson progress it is given is the most recent, but
+    // `stored` is not ordered by time. So after all entries, pass it the `latest` entry again.
     for (key, text) in stored.iter().chain(latest) {
         if let Some(data) = parse_for_listing(key, text) {
             library.update_from_saved_data(&data);

@@ -145,8 +145,8 @@ pub(super) enum Audience {
 
 /// The maximum width of a diagram, which is what fits across a sheet of paper.
 const MAX_DIAGRAM_COLUMNS: u16 = 80;
-/// The maximum height of a sequence diagram, which is about eight sheets of paper. A longer diagram
-/// omits its first steps.
+/// The maximum height of a sequence diagram. This many rows fill about eight sheets of paper. If a
+/// diagram would be taller, its first steps are left out.
 const MAX_SEQUENCE_DIAGRAM_ROWS: u16 = 600;
 
 /// The start of every lesson's handout. If an existing file starts this way, it is an earlier

@@ -65,7 +65,7 @@ impl LogDiagnostic {
         }
     }
 
-    /// Returns the number of the offending line, counted from 1, if the diagnostic quotes one.
+    /// Returns the 1-based number of the offending line, if the diagnostic quotes one.
     pub fn line_number(&self) -> Option<usize> {
         self.offending.as_ref().map(|excerpt| excerpt.line_number)
     }

@@ -166,7 +166,8 @@ pub enum Reason {
 /// the question.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct BallotRange {
-    /// The ballots. The first and the last have a vote.
+    /// The lowest and the highest ballot of the range. Each of these two ballots has at least one
+    /// vote, either in the run so far or in the question.
     pub ballots: RangeInclusive<Ballot>,
     /// The known commands of those ballots.
     pub commands: BTreeSet<CommandId>,

@@ -53,7 +53,8 @@ pub fn parse_ron<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileE
     parse_ron_with_hints(file, text, StructHints::default())
 }
 
-/// Advice about the structs of one kind of file. Each entry starts with the name of a struct.
+/// Extra help to add to the parse errors of one kind of file, such as a lesson. Each entry is a
+/// pair: the name of a struct, and the text to show for an error in that struct.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct StructHints<'a> {
     /// Advice to show for an unknown field, if none of the struct's fields has a similar name.
@@ -346,7 +347,8 @@ impl FieldPath {
     }
 }
 
-/// An error in a value of a file that was parsed successfully.
+/// An invalid value that is found after its file has been parsed, such as an action that can't be
+/// applied. The value is identified by its path, because its line and column are no longer known.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{message}")]
 pub struct FieldError {

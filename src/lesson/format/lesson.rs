@@ -303,7 +303,7 @@ impl Lesson {
         Setup { names: self.names.clone(), ..Setup::new(self.cluster, self.options.clone()) }
     }
 
-    /// Returns the pages that are not [hidden](Page::hidden), each with its number (from 1).
+    /// Returns the pages that are not [hidden](Page::hidden), each with its 1-based number.
     pub fn shown_pages(&self) -> impl Iterator<Item = (usize, &Page)> {
         (1..).zip(&self.pages).filter(|(_, page)| !page.hidden)
     }
@@ -322,7 +322,7 @@ impl Lesson {
     }
 
     /// Returns the pages on which a student is graded, which are the questions and tasks. Each
-    /// comes with its page number (from 1). A lecture has no such pages, because its questions are
+    /// comes with its 1-based page number. A lecture has no such pages, because its questions are
     /// for the whole class.
     pub fn exercises(&self) -> impl Iterator<Item = (usize, &Page)> {
         let is_lecture = self.track == Some(LessonTrack::Lecture);

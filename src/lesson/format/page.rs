@@ -301,7 +301,7 @@ pub struct QuestionSpec {
     pub right: ChoiceSpec,
     /// One to eight wrong answers, in the order in which they are shown.
     pub wrong: Vec<ChoiceSpec>,
-    /// Where the right answer appears in the list of choices, counting from 1. By default, the
+    /// The 1-based position of the right answer in the list of choices. By default, the
     /// position is derived from a hash of the title and `ask`.
     #[serde(rename = "position")]
     pub right_answer_position: Option<usize>,

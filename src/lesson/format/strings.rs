@@ -69,9 +69,10 @@ impl PlaceInText {
         Self { earlier_occurrences: before.matches(&word).count(), word }
     }
 
-    /// Returns the position of this place in `source`, the contents of the file. `string` is the
-    /// position of the string literal that holds the text. Returns `None` if the word is typed with
-    /// an escape sequence.
+    /// Searches the lesson file for this place's word, and returns the word's line and column.
+    /// `source` is the contents of the file, and `string` is the position of the string literal to
+    /// search. Returns `None` if the word can't be found, for example because the file spells it
+    /// with an escape sequence.
     pub(crate) fn position_in(&self, source: &str, string: TextPosition) -> Option<TextPosition> {
         if self.word.is_empty() {
             return None;

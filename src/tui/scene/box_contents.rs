@@ -132,7 +132,8 @@ impl Tally {
         Some(Self { has_changed: replies != before.replies, rejection, replies, ..before })
     }
 
-    /// Returns the tally for `request`, or `None` if it has no scout or commander, or is hidden.
+    /// Returns the tally of the replies to `request`. Returns `None` if `leader` has no scout or
+    /// commander for the request, or if `view` hides the tally.
     fn of_request(
         view: &ViewOptions,
         state: &State,

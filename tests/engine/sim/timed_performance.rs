@@ -110,8 +110,9 @@ fn garbage_collection_keeps_failover_short(seed: u64) {
     assert!(late <= early.mul_f64(1.5), "{early:?} and {late:?}");
 }
 
-/// For each command the leader gets a proposal, exchanges two messages with each acceptor and sends
-/// a decision, at 5 ms each.
+/// Checks that the throughput is close to the most that a fully busy leader can achieve. The leader
+/// handles `2 * acceptors + 2` messages per command: one proposal, a p2a and a p2b for each
+/// acceptor, and one decision. Each message takes it 5 ms.
 fn leader_saturates_at_the_analytic_bound(seed: u64) {
     for acceptors in [3, 5, 9] {
         let cluster = format!("acceptors: {acceptors}, replicas: 1, clients: 32");

@@ -1,5 +1,6 @@
-//! The digit keys, 1 to 9, that deliver messages. A message's digit depends only on the run, and
-//! not on the size of the screen.
+//! Tests how the keys 1 to 9 are assigned to the messages in flight. Pressing a message's digit
+//! delivers the message. The assignment must depend only on the run, and not on the size of the
+//! screen.
 //!
 //! Digits and [`Bundle`]s are defined in `src/engine/timeline/digits.rs`, and held messages in
 //! `src/tui/scene/picture.rs`.

@@ -535,7 +535,8 @@ fn replies_from_different_sides_have_an_arrowhead_each() {
     }
 }
 
-/// Returns the cell at which the wire of each label at an acceptor meets its leader.
+/// Maps each message that has a label and a wire to a leader to the wire's *port*, the cell in
+/// which the wire touches the bottom of the leader's box.
 fn ports(tui: &Tui) -> BTreeMap<Envelope, Position> {
     let tracer = Tracer::new(tui);
     let mut ports = BTreeMap::new();

@@ -32,7 +32,7 @@ pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -
     Ok(follow_up)
 }
 
-/// Opens `page` (from 1) of `lesson` on its own. Answers and steps on that page are not saved as
+/// Opens `page` (1-based) of `lesson` on its own. Answers and steps on that page are not saved as
 /// progress in the lesson.
 pub(crate) fn faq_entry(
     workspace: &mut Workspace,

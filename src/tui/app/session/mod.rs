@@ -211,7 +211,7 @@ impl Session {
         Ok(session)
     }
 
-    /// Opens `page` (from 1) of `lesson` as an FAQ entry. Moving past either end closes it.
+    /// Opens `page` (1-based) of `lesson` as an FAQ entry. Moving past either end closes it.
     pub(super) fn faq_entry(lesson: &Arc<Lesson>, page: usize) -> Result<Self, FileError> {
         Ok(Guide::new(frames_for_page(lesson, page)?, AfterLastFrame::CloseSession).into())
     }
@@ -527,7 +527,7 @@ impl Session {
         }
     }
 
-    /// Moves to `page` (from 1) of the lesson. Returns `false` if there is no such page.
+    /// Moves to `page` (1-based) of the lesson. Returns `false` if there is no such page.
     pub fn go_to_page(&mut self, page: usize) -> bool {
         let index = self.guide().and_then(|guide| guide.first_frame_of_page(page));
         if let Some(index) = index {

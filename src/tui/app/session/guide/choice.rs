@@ -15,7 +15,7 @@ const MAX_QUOTED_CHARACTERS: usize = 24;
 /// An answer to pick from.
 #[derive(Clone)]
 pub struct ChoiceRow {
-    /// Its number, from 1.
+    /// The 1-based number of the choice.
     pub number: usize,
     /// The text, in Markdown.
     pub text: String,

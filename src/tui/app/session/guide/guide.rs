@@ -164,8 +164,8 @@ impl Guide {
         !self.is_at_start() || self.is_closed_by(Move::Back)
     }
 
-    /// Returns the index of the first frame of `page` (from 1), if there is such a page. If the
-    /// author has hidden that page, uses a nearby page that is not hidden.
+    /// Returns the index of the first frame of `page` (1-based), if there is such a page. If the
+    /// author has hidden that page, a nearby visible page is used instead.
     pub(crate) fn first_frame_of_page(&self, page: usize) -> Option<usize> {
         let page = self.frame().lesson.shown_page_near(page)?;
         self.frames().iter().position(|frame| frame.page == page)

@@ -77,8 +77,12 @@ impl StudentWork {
         }
     }
 
-    /// Makes `work` the solution or the attempt of its task. Returns `false` if it doesn't fit the
-    /// task, or would overwrite other work.
+    /// Replays the saved `work`, and restores it as its task's solution or unfinished attempt,
+    /// whichever it was saved as.
+    ///
+    /// Returns `false` if the task already has work of that kind, or if `work` no longer matches
+    /// the task. For example, an edit to the lesson may mean that a saved solution no longer solves
+    /// the task.
     fn try_restore(&mut self, work: &SavedAttempt) -> bool {
         let Some((index, run)) = self.replay(&work.page, &work.actions) else {
             return false;
