@@ -4,10 +4,10 @@
 //! Captions and undo groups are saved with the run.
 //!
 //! In this module, to *replay* is to step forward through recorded steps, as Space does after the
-//! user has gone back. A replay differs from a redo in one way: it bypasses the *undone change*,
-//! which is the change that the user undid most recently. Suppose that the user crashes A1 and then
-//! undoes the crash. They probably want to see the run without the crash, so a replay continues
-//! with A1 still up. A redo brings the crash back.
+//! user has gone back. Unlike a redo, a replay bypasses the *undone change*, which is the change
+//! that the user undid most recently. Suppose that the user crashes A1 and then undoes the crash.
+//! They probably want to see the run without the crash, so Space continues with A1 still up. A redo
+//! brings the crash back.
 
 use indexmap::IndexSet;
 
@@ -247,9 +247,9 @@ impl RunTree {
     /// that a redo would take.
     ///
     /// If the redo would restore the undone change, the result is another step from this state: the
-    /// most recently added one that is not in an undo group. For example, the user goes back one
-    /// delivery, crashes A1 instead, and undoes the crash. A redo would repeat the crash, but this
-    /// function returns the original delivery.
+    /// most recently added one that is not in an undo group. For example, the user delivers a
+    /// message with Space, goes back, crashes A1 instead, and undoes the crash. A redo would repeat
+    /// the crash, but this function returns the original delivery.
     ///
     /// Returns `None` if there is no step to replay. A step counts only if it was recorded with the
     /// current timing settings.

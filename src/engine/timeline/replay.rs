@@ -258,8 +258,9 @@ impl Replayer<'_> {
     }
 
     /// Applies the action of `step` to the replay. Skips the action if it involves a removed
-    /// process, or a message of phase 1 or 2 that is not in flight in the replay. Returns `Break`
-    /// if the action is impossible for another reason.
+    /// process, or a message of phase 1 or 2 that is not in flight in the replay. Also skips a
+    /// heal if the replay has no network fault. Returns `Break` if the action is impossible for
+    /// another reason.
     fn repeat_original_action(&mut self, step: &Step) -> ControlFlow<()> {
         let world = self.replay.run.world();
         let mut action = step.action.clone();
@@ -311,8 +312,9 @@ impl Replayer<'_> {
         self.apply(action)
     }
 
-    /// If `step` involves a template, takes the corresponding step for each of the template's
-    /// imitators, where possible. For example, a delivery to A2 is repeated for A3.
+    /// If `step` acts on a template's message, takes the corresponding step for each of the
+    /// template's imitators, where possible. For example, if A3 imitates A2, a delivery to A2 is
+    /// repeated for A3. Some resends are repeated too, but other steps, such as a crash, are not.
     fn repeat_for_imitators(&mut self, step: &Step) {
         let template_of = |process| self.templates.template_of(process, &step.before.world);
         let actions: Vec<_> = match &step.action {

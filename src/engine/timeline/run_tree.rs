@@ -151,7 +151,8 @@ impl RunTree {
     /// If `action` is the next step ahead, this works like [`Self::forward`], and the later steps
     /// stay ahead. Otherwise the new step becomes the end of the current branch, and the steps that
     /// were ahead remain in the tree as another branch. If the same step was taken from this state
-    /// before, the tree reuses its node.
+    /// before, the tree reuses its node. In timed mode, a recorded step counts as the same only if
+    /// its time and its timing settings match too.
     ///
     /// # Errors
     ///
@@ -444,8 +445,7 @@ impl RunTree {
     }
 
     /// Returns the virtual time of the step that leads to `node`, or `None` if that step is
-    /// untimed. Times count from when timed mode was last turned on, so they start again at zero
-    /// after an untimed step.
+    /// untimed. If timed mode is turned on after an untimed step, the clock starts at zero.
     pub fn time_at_node(&self, node: TreeNodeId) -> Option<Duration> {
         Some(self.nodes[node].clock_after_step.as_ref()?.now())
     }
@@ -531,8 +531,8 @@ impl RunTree {
     }
 }
 
-/// The position of a step in its undo group. Only a change by the user forms a group, even if the
-/// change is a single step such as a crash. Ordinary steps are `Ungrouped`.
+/// The position of a step in its undo group. A change by the user forms a group, even if the change
+/// is a single step such as a crash. Ordinary steps are `Ungrouped`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum UndoGroupPosition {
     Ungrouped,

@@ -2,9 +2,10 @@
 //!
 //! The original run has no steps for an added process, such as A3 after going from three acceptors
 //! to five. A3 therefore imitates an old process of the same role, its *template*. A3 joins the
-//! template's side of a partition, and gets a message whenever the template does. There are two
-//! exceptions. An added process doesn't crash with its template, and an added leader stays
-//! connected if a partition cuts only its template's links.
+//! template's side of a partition, and gets a message whenever the template does.
+//!
+//! Not everything is imitated. For example, an added process doesn't crash with its template, and
+//! an added leader stays connected if a partition cuts only its template's links.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

@@ -11,8 +11,8 @@ use super::{cluster, main_content};
 use crate::tui::app::App;
 use crate::tui::scene::{MainContent, Scene};
 
-/// The size of a figure that shows a plot or a lesson's panels. Unlike the cluster, these have no
-/// natural size.
+/// The size of a figure that shows anything other than the cluster alone, such as a plot or a
+/// lesson's panels. Unlike the cluster, these have no natural size.
 const DEFAULT_FIGURE_SIZE: (u16, u16) = (80, 18);
 
 /// Renders the whole screen at the given size, in columns and rows.

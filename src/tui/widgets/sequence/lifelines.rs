@@ -209,7 +209,7 @@ const LIFELINE: StyledSymbol = ("│", DIM);
 const LOSS_MARK: StyledSymbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
 
 /// The row of a step, or `None` if the step happened before the diagram's first row. `None`
-/// compares as less than any row, so earlier steps always compare as less.
+/// compares as less than any row.
 type StepRow = Option<usize>;
 
 /// When each copy of each message in flight was sent, oldest copy first. `T` is a step's number or
