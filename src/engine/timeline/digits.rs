@@ -19,9 +19,8 @@ use crate::engine::sim::Envelope;
 pub struct Bundle {
     sender_and_receiver: [ProcessId; 2],
     kind: MessageKind,
-    /// The message's own ballot, and the ballot of its request. For a reply, the request is the
-    /// message that it answers. For a p2a, it is the p2a itself. The two ballots differ only in a
-    /// rejection.
+    /// The message's own ballot, and the ballot of the request that it makes or answers. They
+    /// differ only in a rejection.
     ballots: [Option<Ballot>; 2],
 }
 

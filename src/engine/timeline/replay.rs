@@ -216,8 +216,8 @@ impl Replayer<'_> {
         self.replay.run.group_steps_since(self.length_before_undo_group);
     }
 
-    /// Replays `future`, the original's steps ahead. Then moves back, so that they are steps ahead
-    /// in the replay too.
+    /// Replays `future`, the steps after the original's current step. Then rewinds, so that they
+    /// still lie ahead in the replay.
     fn replay_steps_ahead(&mut self, future: &[&Step]) {
         let (position, missing_quorum) =
             (self.replay.run.current_node_id(), self.replay.missing_quorum);
@@ -372,7 +372,7 @@ impl Replayer<'_> {
                 self.templates.added_processes().filter(|&added| template_of(added) == template);
             once(template).chain(imitators).collect_vec()
         };
-        // The first pair is the link of `original` itself.
+        // Skip the first pair, which is `original`'s own link.
         let links = iproduct!(with_imitators(original.from), with_imitators(original.to)).skip(1);
         let network = self.replay.run.world().network();
         links.filter_map(|(from, to)| {

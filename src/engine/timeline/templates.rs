@@ -94,7 +94,6 @@ impl Templates {
     }
 }
 
-/// Returns the processes that crash or restart in `steps`.
 fn crashed_or_restarted_processes(steps: &[&Step]) -> BTreeSet<ProcessId> {
     steps
         .iter()

@@ -2,12 +2,12 @@
 //!
 //! ```text
 //! Last: A0 accepts ⟨0.0, 2, B⟩.
-//! Next: L0 receives p2b(0.0, 2) from A0.               [Tab] panels     the corner hint
+//! Next: L0 receives p2b(0.0, 2) from A0.               [Tab] panels  <- corner hint
 //! ```
 //!
-//! Some lines are *urgent*, which means that they may take more rows than the narration usually
-//! has. These are [notices](StatusLineTopic::Notice), an author's captions, safety violations, and
-//! the explanations of a prompt or a stall.
+//! *Urgent* lines may push the narration past its usual height. They are
+//! [notices](StatusLineTopic::Notice), an author's captions, safety violations, and the
+//! explanations of a prompt or a stall.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect, Size};

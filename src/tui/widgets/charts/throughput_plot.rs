@@ -45,7 +45,7 @@ const LEVELS_PER_ROW: u16 = 8;
 pub(crate) struct ThroughputPlot<'a> {
     pub(crate) clock: &'a Clock,
     pub(crate) quantity: PlotQuantity,
-    /// The time up to which there are bars.
+    /// The current time. No bars are drawn past it.
     pub(crate) now: Duration,
     /// The times at the left and right edges.
     pub(crate) time_range: Range<Duration>,

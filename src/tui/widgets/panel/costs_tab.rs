@@ -22,7 +22,7 @@ use crate::tui::widgets::theme::{BOLD, DIM, FAULT};
 const PLOTTED_DURATION: Duration = Duration::from_secs(20);
 /// Minimum width for showing the measurements beside the plot.
 const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
-/// The minimum number of commands and of elections to list, even in a short panel.
+/// The lists of commands and elections each show up to this many entries, or more in a tall panel.
 const MIN_LISTED_COSTS: usize = 8;
 const MEASUREMENTS_WIDTH: u16 = 34;
 const MAX_PLOT_ROWS: u16 = 12;

@@ -116,7 +116,8 @@ const fn is_cluster_replaced_by_menu(app: &App) -> bool {
     matches!(app.overlay(), Some(Overlay::Help(_) | Overlay::Picker(_) | Overlay::FaultMenu(_)))
 }
 
-/// Returns everything but the cluster and the keys. Aligned sections are `width` columns wide.
+/// Renders every section except the cluster and the keys. `width` is the width that is available to
+/// sections whose columns must stay aligned.
 pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
     if app.is_screen_blanked() {
         return Vec::new();

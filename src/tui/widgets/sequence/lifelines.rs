@@ -269,7 +269,7 @@ struct Canvas<'a> {
 }
 
 impl<'a> Canvas<'a> {
-    /// Draws the lifelines of the processes that are up, and the marks of the steps.
+    /// Draws a lifeline for each process while it is up, and marks each step.
     fn with_marks(lifelines: &'a Lifelines<'a>, entries: &[DiagramEntry<'_>]) -> Self {
         let mut cells = Vec::new();
         for (entry, world) in entries.iter().zip(lifelines.worlds_before(entries)) {

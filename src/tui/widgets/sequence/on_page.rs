@@ -289,7 +289,8 @@ impl<'a> LabeledDiagram<'a> {
         total_height(&self.entries) as u16
     }
 
-    /// Appends `entry`, with its label and its part of a bracket.
+    /// Appends `entry` and its label. If the entry belongs to a phase, extends that phase's bracket
+    /// to cover it.
     fn push(&mut self, entry: DiagramEntry<'a>) {
         let arrows = self.arrow_ends(&entry);
         let is_late_arrival =
