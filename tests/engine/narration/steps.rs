@@ -279,7 +279,7 @@ fn restarted_leader_ignores_a_ping() {
     let mut run = Run::after_unchecked("", "elect L0; deliver all; restart L0; ping L1");
     assert_eq!(
         run.narrate(&default_view(), "deliver L1>L0"),
-        "L0 is idle (neither active, scouting nor preempted), so it ignores the ping."
+        "L0 ignores the ping: it is neither active, scouting nor preempted."
     );
 }
 

@@ -266,9 +266,7 @@ impl<'a> LeaderStepNarrator<'a> {
     fn describe_ignored_ping(self) -> StepDescription {
         let id = self.id;
         StepDescription {
-            text: format!(
-                "{id} is idle (neither active, scouting nor preempted), so it ignores the ping."
-            ),
+            text: format!("{id} ignores the ping: it is neither active, scouting nor preempted."),
             summary: format!("{id} ignores a ping"),
         }
     }
