@@ -448,7 +448,7 @@ const mainCoursePages = kind => builtInPages().filter(page => page.isInMainCours
 function builtInTasks() {
   return builtInPages().filter(({ source }) => source.includes("kind: Task(")).map(({ source, fragment }) => ({
     fragment,
-    ending: source.match(/say: "((?:[^"\\]|\\.)*)"/)[1].replace(/[*`\\]/g, "").slice(-20),
+    ending: source.match(/say: r#"(.*?)"#/s)[1].replace(/[*`]/g, "").replace(/\s+/g, " ").slice(-20),
   }))
 }
 
