@@ -446,10 +446,11 @@ const mainCoursePages = kind => builtInPages().filter(page => page.isInMainCours
 
 // Returns, for every built-in task, its URL `fragment` and the `ending` of its instruction.
 function builtInTasks() {
-  return builtInPages().filter(({ source }) => source.includes("kind: Task(")).map(({ source, fragment }) => ({
-    fragment,
-    ending: source.match(/say: r#"(.*?)"#/s)[1].replace(/[*`]/g, "").replace(/\s+/g, " ").slice(-20),
-  }))
+  return builtInPages().filter(({ source }) => source.includes("kind: Task(")).map(({ source, fragment }) => {
+    const [, rawString, plainString] = source.match(/say: (?:r#"(.*?)"#|"((?:[^"\\]|\\.)*)")/s)
+    const instruction = (rawString ?? plainString).replace(/[*`\\]/g, "").replace(/\s+/g, " ")
+    return { fragment, ending: instruction.slice(-20) }
+  })
 }
 
 // Asserts that all of `paragraph` can be read without scrolling.
