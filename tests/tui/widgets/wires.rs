@@ -457,7 +457,8 @@ fn boxes_in(buf: &Buffer) -> Vec<Rect> {
     buf.area.positions().filter(has_title).filter_map(box_from).collect()
 }
 
-/// Returns the number of places at which a wire meets a box.
+/// Returns the number of places at which a wire meets a box. A wire also counts if it ends in a
+/// label that stands directly on top of a box.
 fn count_wire_ends(buf: &Buffer) -> usize {
     let symbol = |at| buf.cell(at).map_or(" ", |cell| cell.symbol());
     let is_end = |at: Position, symbols: &str| {
@@ -472,7 +473,16 @@ fn count_wire_ends(buf: &Buffer) -> usize {
             .filter(|&(x, (y, symbols))| is_end(Position::new(x, y), symbols))
             .count()
     };
-    boxes_in(buf).into_iter().map(ends_at).sum()
+    let ends_in_labels_on = |area: Rect| {
+        let ends_in_label = |&x: &u16| {
+            let on_top = moved(Position::new(x, area.y), UP);
+            let is_line = EXITS.iter().any(|(_, lines)| lines.contains(symbol(on_top)));
+            let is_label = !is_line && symbol(on_top) != " ";
+            is_label && "│┃".contains(symbol(moved(on_top, UP)))
+        };
+        (area.x..area.right()).filter(ends_in_label).count()
+    };
+    boxes_in(buf).into_iter().map(|area| ends_at(area) + ends_in_labels_on(area)).sum()
 }
 
 #[test]
