@@ -8,7 +8,7 @@ import { join } from "node:path"
 import { test } from "node:test"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import {
-  DESKTOP, LAPTOP, PHONE, PHONE_LANDSCAPE, TABLET, TABLET_LANDSCAPE, TALL_PHONE,
+  DESKTOP, LAPTOP, PHONE, PHONE_LANDSCAPE, SMALL_PHONE_LANDSCAPE, TABLET, TABLET_LANDSCAPE, TALL_PHONE, ZOOMED_LAPTOP,
   browser, gridText, open, press, site, tap, touchScreen, waitForAnimationEnd, waitForText,
 } from "./chromium.mjs"
 import { PAGE_FILE, assertResultMatchesTerminal, locateInGrid } from "./common.mjs"
@@ -754,7 +754,7 @@ test("phone: taps on the hint scroll, and not even one too many picks a choice",
   await waitForText(page, "Page 6, skipped", "#text")
 })
 
-for (const [name, device] of Object.entries({ phone: touchScreen(360, 600), "phone-landscape": touchScreen(750, 342) })) {
+for (const [name, device] of Object.entries({ phone: touchScreen(360, 600), "phone-landscape": SMALL_PHONE_LANDSCAPE })) {
   test(`${name}: taps on the hint lead to the last message`, async () => {
     const page = await open("#sandbox", { ...device, reducedMotion: "reduce" })
     await press(page, ">", "p", "L", "0", "End")
@@ -784,6 +784,84 @@ test("phone: the fault menu shows all its entries", async () => {
   await tap(page, "faults")
   await waitForText(page, "crash a node", "#text")
   assert.equal(await countHiddenButtons(page), 0)
+})
+
+// Each kind of screen, with the URL fragment and the keys that lead to it.
+const KINDS_OF_SCREEN = {
+  "the home screen": [""],
+  "the list of lessons": ["", "4"],
+  "a slide with only text": ["#slides/1"],
+  "a slide with a cluster": ["#slides/32"],
+  "a question with a cluster": ["#preemption/6"],
+  "a wrong answer": ["#preemption/6", "1"],
+  "a question without a cluster": ["#costs/8"],
+  "a question about a plot": ["#dueling-leaders/13"],
+  "a task": ["#roles/4"],
+  "a result": ["#roles", "End"],
+  "the list of pages": ["#preemption/6", "j"],
+  "a prompt with a cluster": ["#sandbox", "c"],
+  "a prompt without a cluster": ["#leader-election/11", "c"],
+  "an experiment": ["#slides/32", "c", "L", "0"],
+  "a sandbox with many messages": ["#sandbox", ">", "p", "L", "0", "End"],
+  "the fault menu": ["#sandbox", "f"],
+  "the options": ["#sandbox", "o"],
+  "the command line": ["#sandbox", ":"],
+  "a panel": ["#sandbox", "Tab"],
+  "the FAQ": ["#sandbox", "/"],
+  "the help": ["#sandbox", "?"],
+}
+
+// Runs in the browser. Scrolls to each of `buttons`, and returns the labels of those that a tap
+// would miss at their left end, in their middle or at their right end.
+async function findCoveredButtons(buttons) {
+  const INSET_PIXELS = 4
+  const labels = []
+  for (const button of buttons) {
+    button.scrollIntoView({ block: "center" })
+    // Wait for the scroll event, which updates the scroll hints.
+    await new Promise(requestAnimationFrame)
+    const { left, right, top, bottom } = button.getBoundingClientRect()
+    const isHitAt = x => button.contains(document.elementFromPoint(x, (top + bottom) / 2))
+    if (![left + INSET_PIXELS, (left + right) / 2, right - INSET_PIXELS].every(isHitAt)) labels.push(button.innerText)
+  }
+  return labels
+}
+
+const COMPACT_DEVICES = { phone: PHONE, "phone-landscape": SMALL_PHONE_LANDSCAPE, "zoomed laptop": ZOOMED_LAPTOP }
+
+for (const [name, device] of Object.entries(COMPACT_DEVICES)) {
+  for (const [kind, [fragment, ...keys]] of Object.entries(KINDS_OF_SCREEN)) {
+    test(`${name}: every button of ${kind} can be hit at both ends and in the middle`, async () => {
+      const page = await open(fragment, { ...device, reducedMotion: "reduce" })
+      await press(page, ...keys)
+      assert.deepEqual(await page.locator("button:visible").evaluateAll(findCoveredButtons), [])
+      await page.click("#more")
+      assert.deepEqual(await page.locator("#overflow button:visible").evaluateAll(findCoveredButtons), [])
+    })
+  }
+
+  test(`${name}: the list of pages opens with the current page in sight`, async () => {
+    const page = await open("#preemption/6", device)
+    await press(page, "j")
+    await assertReadable(page.locator("#text .selected"))
+  })
+}
+
+test("phone-landscape: a prompt's buttons are beside its text, even without a cluster", async () => {
+  const page = await open("#leader-election/11", SMALL_PHONE_LANDSCAPE)
+  await press(page, "c")
+  const buttons = await page.locator("#messages").boundingBox()
+  const text = await page.locator("#text").boundingBox()
+  assert(buttons.x + buttons.width <= text.x)
+})
+
+test("phone-landscape: a menu that is cut off says so, and a tap on the hint scrolls it", async () => {
+  const page = await open("#sandbox", SMALL_PHONE_LANDSCAPE)
+  await page.tap("#more")
+  assert(await page.isVisible("#moreInMenu"))
+  await tapInSight(page.locator("#moreInMenu"))
+  await page.locator("#moreInMenu").waitFor({ state: "hidden" })
+  await tapInSight(page.locator("#share"))
 })
 
 test("laptop: the primary button stays under the pointer, and the toolbar takes one row", async () => {

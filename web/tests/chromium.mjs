@@ -10,6 +10,9 @@ export const touchScreen = (width, height) => ({ viewport: { width, height }, ha
 export const PHONE = touchScreen(390, 664)
 export const TALL_PHONE = touchScreen(390, 844)
 export const PHONE_LANDSCAPE = touchScreen(844, 390)
+export const SMALL_PHONE_LANDSCAPE = touchScreen(750, 342)
+// The same window as LAPTOP, at a zoom of 150%.
+export const ZOOMED_LAPTOP = { viewport: { width: 911, height: 433 }, deviceScaleFactor: 1.5 }
 export const TABLET = touchScreen(820, 1100)
 export const TABLET_LANDSCAPE = touchScreen(1180, 740)
 
