@@ -109,3 +109,14 @@ fn entry_texts_do_not_refer_to_their_runs() {
         }
     }
 }
+
+/// A search leads to the same entry from opposite questions, such as "Can a quorum be smaller than
+/// a majority?" and "Do quorums have to be majorities?". A Yes or No would be wrong for one of them.
+#[test]
+fn no_answer_opens_with_a_yes_or_no() {
+    const REPLIES: [&str; 7] = ["Yes", "No", "Not", "Never", "Usually", "Sometimes", "Only"];
+    for page in &lesson("faq").pages {
+        let first_word = page.say.split([' ', ',', '.', ':']).next().unwrap();
+        assert!(!REPLIES.contains(&first_word), "{}: {first_word}", page.title);
+    }
+}
