@@ -41,7 +41,7 @@ fn result_says_how_each_question_and_task_went() {
         (QUESTION_PAGE, "> < right", "right on the first try"),
         (QUESTION_PAGE, "wrong right", "wrong on the first try"),
         (QUESTION_PAGE, "wrong z right", "wrong on the first try"),
-        (QUESTION_PAGE, "page-down", "answer shown"),
+        (QUESTION_PAGE, "page-down", "with the answer shown"),
         (QUESTION_PAGE, "page-down left right", "answered after seeing"),
         (QUESTION_PAGE, "page-down left wrong", "answered after seeing"),
         (QUESTION_PAGE, "wrong space left right", "wrong on the first try"),
