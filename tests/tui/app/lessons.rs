@@ -523,3 +523,11 @@ fn replica_that_missed_the_last_decisions_asks_for_nothing() {
     tui.press("j").pick("A loss that nobody notices");
     tui.press("page-down").shows("R1 has nothing to resend.");
 }
+
+#[test]
+fn digit_that_opens_an_experiment_says_so_and_names_the_key_that_returns() {
+    let mut tui = Tui::home(Vec::new());
+    let page = tui.press("1").text();
+    tui.press("1").shows("This is an experiment.").shows("or q to return.");
+    assert_eq!(tui.press("q").text(), page);
+}

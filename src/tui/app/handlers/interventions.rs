@@ -47,7 +47,9 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> UpdateResult {
         Ok(())
     })?;
     workspace.session_mut()?.set_choosing_messages_by_hand(true);
-    Ok(FollowUp::notice("Now press a message's number to deliver it, or use the arrow keys."))
+    Ok(FollowUp::notice(
+        "This is an experiment. Press a number to deliver its message, or <kbd>q</kbd> to return.",
+    ))
 }
 
 /// Applies `actions` to the open task, the sandbox or an experiment.
