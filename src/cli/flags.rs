@@ -107,13 +107,18 @@ impl DisplayFlags {
     }
 
     /// Returns the app's settings. `window_id` prefixes the names of the runs this process saves.
-    pub(crate) fn launch_settings(&self, window_id: String) -> LaunchSettings {
+    pub(crate) fn launch_settings(
+        &self,
+        window_id: String,
+        unlisted_lesson_files: Vec<String>,
+    ) -> LaunchSettings {
         LaunchSettings {
             no_animation: self.no_animation,
             mouse_enabled: self.mouse,
             is_in_browser: false,
             window_id,
             working_dir: env::current_dir().unwrap_or_default(),
+            unlisted_lesson_files,
         }
     }
 }

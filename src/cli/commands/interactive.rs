@@ -34,7 +34,8 @@ pub(crate) fn run_app(
     load_error: Option<String>,
     flags: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
-    let mut app = App::new(library, flags.launch_settings(new_window_id()));
+    let settings = flags.launch_settings(new_window_id(), unlisted_lesson_files(&library));
+    let mut app = App::new(library, settings);
     let display = flags.display_options();
     app.set_ascii(display.is_ascii);
     let mut runner = EffectRunner {
@@ -66,17 +67,24 @@ pub(crate) fn run_app(
         print_error(&format!("your latest changes could not be saved{place}: {error}"));
     }
     let exit_code = outcome?;
-    print_results_of_unlisted_lessons(app.workspace().library())?;
+    print_results_of_unlisted_lessons(&app)?;
     Ok(exit_code)
 }
 
-/// Prints the student's results for lessons whose files are outside the data directory, such as a
-/// homework assignment. [`list_lessons`] can't show these results, because it doesn't know about
-/// those files.
-fn print_results_of_unlisted_lessons(library: &ContentLibrary) -> Result<(), CliError> {
+/// Returns the lesson files in `library` that are outside the data directory, such as a homework
+/// assignment. [`list_lessons`] can't show their results, because it doesn't know about them.
+fn unlisted_lesson_files(library: &ContentLibrary) -> Vec<String> {
     let listed = storage::user_lesson_files();
     let is_listed = |file: &str| listed.iter().any(|path| file_io::display_path(path) == file);
-    let unlisted = library.custom_lessons().iter().filter(|lesson| !is_listed(&lesson.file));
+    let files = library.custom_lessons().iter().map(|lesson| lesson.file.clone());
+    files.filter(|file| !is_listed(file)).collect()
+}
+
+/// Prints the student's results for the [`unlisted_lesson_files`].
+fn print_results_of_unlisted_lessons(app: &App) -> Result<(), CliError> {
+    let library = app.workspace().library();
+    let files = &app.settings().unlisted_lesson_files;
+    let unlisted = library.custom_lessons().iter().filter(|lesson| files.contains(&lesson.file));
     output::print(&unlisted.filter_map(|lesson| result_to_hand_in(library, lesson)).join(""))
 }
 

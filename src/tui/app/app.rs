@@ -50,6 +50,22 @@ pub struct LaunchSettings {
     pub window_id: String,
     /// The base directory for user-supplied file names.
     pub working_dir: PathBuf,
+    /// The [files](Lesson::file) of the lessons that `paxoscope lesson` doesn't list. Their results
+    /// are printed when the program quits.
+    pub unlisted_lesson_files: Vec<String>,
+}
+
+impl LaunchSettings {
+    /// Returns the sentence that says how to hand in the result of `lesson`.
+    fn how_to_hand_in(&self, lesson: &Lesson) -> &'static str {
+        if self.is_in_browser {
+            "To hand in this result, press “Copy result” and send it to your lecturer."
+        } else if self.unlisted_lesson_files.contains(&lesson.file) {
+            "To hand in this result, quit Paxoscope and copy what it prints."
+        } else {
+            "To hand in this result, quit, run `paxoscope lesson`, and copy it from there."
+        }
+    }
 }
 
 /// The whole state of the user interface. The default shows the home screen.
@@ -874,6 +890,13 @@ impl App {
             Some(scene) if explanation.is_empty() => self.narration_of(scene),
             Some(_) | None => explanation.iter().map(explanation_line).collect(),
         };
+        if let Some(frame) = self.session().and_then(Session::frame)
+            && frame.shows_student_result()
+            && self.overlay().is_none()
+        {
+            let advice = self.settings.how_to_hand_in(&frame.lesson);
+            lines.push(StatusLine::new(StatusLineTopic::Explanation, advice));
+        }
         let notice = self.notice.scrolled_text().or_else(|| self.workspace.failed_reload_notice());
         lines.retain(|line| Some(&line.text) != notice.as_ref());
         lines.extend(notice.map(|notice| StatusLine::new(StatusLineTopic::Notice, notice)));

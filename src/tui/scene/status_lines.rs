@@ -67,7 +67,8 @@ pub enum StatusLineTopic {
     Note,
     /// The text that the run's author has attached to the current step.
     Caption,
-    /// The explanation of an open menu or prompt, or of a stall. It may take extra rows.
+    /// The explanation of an open menu or prompt, of a stall, or of how to hand in a result. It may
+    /// take extra rows.
     Explanation,
     /// Feedback on the last key press.
     Notice,
