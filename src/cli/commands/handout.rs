@@ -162,6 +162,7 @@ h2 { margin-top: 2em; break-after: avoid } h2 small { font-weight: normal }
 pre { font: 9pt/1.16 'DejaVu Sans Mono', Menlo, Consolas, monospace; break-inside: avoid; overflow-x: auto }
 blockquote { margin: 0; padding-left: 1em; border-left: 3px solid #888 }
 li, li p { margin: .2em 0 }
+.choices { padding-left: 1em; list-style: none }
 .right, .wrong { padding: .1em .5em; border: 2px solid transparent }
 .right { border-color: currentColor }
 .right > p, .wrong > p { margin-left: 1.5em }
@@ -290,23 +291,27 @@ fn hints_and_solution_html(task: &Task, solved: &LessonFrame) -> String {
     format!("{}<p><b>Solution:</b></p>\n<ol>\n{steps}</ol>\n", hints.format(""))
 }
 
+/// Returns the choices of a question, numbered `[1]`, `[2]` and so on, as on the screen. With a
+/// list's usual numbers, the answer "0" would be printed as "1. 0", which looks like a ballot.
 fn choice_list_html(frame: &LessonFrame) -> String {
     let (FrameKind::Question(choices) | FrameKind::Answer(choices)) = &frame.kind else {
         return String::new();
     };
     let mut items = String::new();
-    for choice in choices {
+    for (number, choice) in (1..).zip(choices) {
         let text = inline_markdown_to_html(&choice.text);
         let feedback = markdown_to_html(&choice.feedback);
         items += &if frame.is_awaiting_answer() {
-            format!("<li>{text}</li>\n")
+            format!("<li>[{number}] {text}</li>\n")
         } else if choice.is_correct {
-            format!("<li class=\"right\"><b>✓ Right answer: {text}</b> {feedback}</li>\n")
+            format!(
+                "<li class=\"right\">[{number}] <b>✓ Right answer: {text}</b> {feedback}</li>\n"
+            )
         } else {
-            format!("<li class=\"wrong\">{text} {feedback}</li>\n")
+            format!("<li class=\"wrong\">[{number}] {text} {feedback}</li>\n")
         };
     }
-    format!("<ol>\n{items}</ol>\n")
+    format!("<ul class=\"choices\">\n{items}</ul>\n")
 }
 
 /// Draws `scene`, which shows `frame`, as text. The result has up to three parts: the cluster or a
