@@ -67,9 +67,19 @@ pub fn render(screens: &[Buffer], arrows: &[Arrow], title: &str, theme: SvgTheme
     out
 }
 
-/// Returns `true` if `text` looks like an image that [`render`] has produced.
+/// Returns `true` if `text` begins with the header that [`render`] writes, with any size and title.
+/// A drawing into which someone has pasted one of our images has a header of its own.
 pub fn is_rendered_image(text: &str) -> bool {
-    text.starts_with("<svg ") && text.contains(FONT_GROUP_START_TAG)
+    let header = header_without_numbers_and_title(text);
+    let blank_images = [DARK, LIGHT].map(|theme| render(&[], &[], "", theme));
+    blank_images.iter().any(|image| header_without_numbers_and_title(image) == header)
+}
+
+fn header_without_numbers_and_title(image: &str) -> String {
+    /// The `svg` tag, the title, the background and the font each take one line.
+    const HEADER_LINES: usize = 4;
+    let lines = image.lines().take(HEADER_LINES).filter(|line| !line.starts_with("<title>"));
+    lines.flat_map(str::chars).filter(|char| !char.is_ascii_digit()).collect()
 }
 
 /// Returns the CSS that shows `count` screens in turn. The last screen stays for twice as long as

@@ -250,3 +250,21 @@ fn student_handout_is_written_to_a_new_file_and_does_not_narrate_the_step_of_a_q
         );
     }
 }
+
+#[test]
+fn drawing_into_which_a_figure_was_pasted_is_not_replaced() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("poster.svg");
+    let export = |arguments: &[&str]| {
+        paxoscope(directory.path(), &[&["export", "-o", "poster.svg"], arguments].concat())
+    };
+    // An earlier figure is replaced, whatever its size, title and colors.
+    for arguments in [&["slides/9"][..], &["slides/32", "--light"], &["slides/9"]] {
+        assert_eq!(export(arguments).code, Some(0), "{arguments:?}");
+    }
+    let figure = std::fs::read_to_string(&path).unwrap();
+    let poster = format!("<svg xmlns=\"http://www.w3.org/2000/svg\">\n{figure}</svg>\n");
+    std::fs::write(&path, &poster).unwrap();
+    assert_ne!(export(&["slides/9"]).code, Some(0));
+    assert_eq!(std::fs::read_to_string(&path).unwrap(), poster);
+}
