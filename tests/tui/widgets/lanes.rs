@@ -352,9 +352,14 @@ fn phone_draws_and_fills_the_next_message() {
 }
 
 #[test]
-fn milestone_fills_its_cause_and_the_next_message_keeps_its_tag_apart_from_its_neighbor() {
+fn next_message_without_a_wire_uses_all_its_room_to_name_its_sender() {
+    sandbox().press("v >").repeat("space", 4).shows("L0 p2a(⟨0.0,1,A⟩) next");
+}
+
+#[test]
+fn milestone_fills_its_cause_and_the_next_message_keeps_its_tag() {
     let mut tui = sandbox();
-    let screen = DrawnScreen::of(tui.press("> > > c L 0 > >").shows(" next  "));
+    let screen = DrawnScreen::of(tui.press("> > > c L 0 > >").shows(" next "));
     let (_, next) =
         screen.labels().find(|(envelope, _)| Some(*envelope) == tui.next_message()).unwrap();
     assert!(screen.buf[next.as_position()].modifier.contains(Modifier::BOLD), "{screen}");

@@ -267,12 +267,7 @@ impl MessageLabel<'_> {
         let has_room_for_tag = self.compact_width_with_tag() <= room.width;
         let tag = if has_room_for_tag { self.tag() } else { self.required_tag() };
         let lacks_tag = tag != self.tag();
-        // Leave an extra cell after "next" if the label has no colored background. Without a
-        // background or a gap, the word could be read as part of the label to its right.
-        let has_gap = self.message.prominence == Prominence::Next
-            && !tag.is_empty()
-            && self.compact_width_with_tag() < room.width;
-        let text_width = room.width.saturating_sub(display_width(&tag) + u16::from(has_gap));
+        let text_width = room.width.saturating_sub(display_width(&tag));
         let text = self.longest_text_within(text_width);
         let spare_width = text_width.saturating_sub(display_width(&text));
 
