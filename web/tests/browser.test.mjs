@@ -786,6 +786,15 @@ test("phone: the fault menu shows all its entries", async () => {
   assert.equal(await countHiddenButtons(page), 0)
 })
 
+test("phone: the button that continues a waiting experiment is the primary one", async () => {
+  const page = await open("#slides/19", { ...PHONE, reducedMotion: "reduce" })
+  await press(page, "c", "L", "1")
+  await assertReadable(page.locator("#text p", { hasText: "Press “submit”" }))
+  await tapInSight(page.locator("#toolbar .primary", { hasText: "submit" }))
+  await tapInSight(page.locator("#toolbar .primary"))
+  await waitForText(page, "C0 submits", "#text")
+})
+
 // Each kind of screen, with the URL fragment and the keys that lead to it.
 const KINDS_OF_SCREEN = {
   "the home screen": [""],

@@ -166,15 +166,22 @@ pub(crate) fn missed_decision_note(world: &World) -> Option<String> {
     let leader = world.current_leader()?.id;
     let replica = replicas_that_lack_a_decision(world)
         .find(|replica| !world.can_exchange_messages(leader, replica.id))?;
-    Some(format!(
-        "{} lacks slot {}'s decision, and is cut off from {leader}.",
-        replica.id, replica.slot_out
-    ))
+    Some(format!("{} missed slot {}, and is cut off from {leader}.", replica.id, replica.slot_out))
 }
 
 /// Returns a note if a running replica has missed a decision and can't detect the gap until a later
 /// decision arrives.
 pub(crate) fn lagging_replica_note(world: &World) -> Option<String> {
+    let lagging = lagging_replica(world)?;
+    Some(format!(
+        "{} missed slot {}'s decision, and will notice when a later one arrives.",
+        lagging.id, lagging.slot_out
+    ))
+}
+
+/// Returns a replica that has missed a decision without noticing, and that the current leader can
+/// reach. Returns `None` while any message is deliverable.
+pub(crate) fn lagging_replica(world: &World) -> Option<&Replica> {
     if world.deliverable_messages().next().is_some() {
         return None;
     }
@@ -183,13 +190,9 @@ pub(crate) fn lagging_replica_note(world: &World) -> Option<String> {
         let has_incoming_message = world.network().all_copies().any(|envelope| envelope.to == id);
         world.can_exchange_messages(leader, id) && !has_incoming_message
     };
-    let lagging = replicas_that_lack_a_decision(world)
+    replicas_that_lack_a_decision(world)
         .filter(|replica| !replica.awaits_decision())
-        .find(|replica| is_reachable_and_idle(replica.id.into()))?;
-    Some(format!(
-        "{} missed slot {}'s decision, and will notice when a later one arrives.",
-        lagging.id, lagging.slot_out
-    ))
+        .find(|replica| is_reachable_and_idle(replica.id.into()))
 }
 
 /// Returns the running replicas that are missing the decision for their `slot_out`. Only slots that

@@ -49,7 +49,9 @@ pub use phrases::NARRATION_WIDTH;
 #[doc(hidden)]
 pub use progress::{timed_stall_reason, untimed_stall_reason};
 
-pub(crate) use cluster_notes::{lagging_replica_note, missed_decision_note, reproposal_note};
+pub(crate) use cluster_notes::{
+    lagging_replica, lagging_replica_note, missed_decision_note, reproposal_note,
+};
 pub(crate) use environment::summarize_option_change;
 pub(crate) use progress::{progress_wordings, repair_advice};
 pub(crate) use roles::takeover::{highest_competing_vote, reported_votes, takeover_note};

@@ -47,7 +47,7 @@ pub use queries::{
 };
 pub use run_view::{RunView, displayed_messages};
 pub use screens::home_menu_picture;
-pub use status_lines::{StatusLine, StatusLineTopic, explain_stall};
+pub use status_lines::{Remedy, StallExplanation, StatusLine, StatusLineTopic, explain_stall};
 use story::Story;
 pub use story::suggested_message;
 pub use votes::vote_grid;

@@ -13,12 +13,13 @@ use super::disclosure::Disclosure;
 use super::input::{SceneInput, ScreenKind};
 use super::run_view::RunView;
 use crate::engine::narration::{
-    HideableConcept, StepNarration, describe_upcoming_action, lagging_replica_note, loss_note,
-    outdated_leaders, pending_configuration_note, preview_action_narration, repair_advice,
-    reproposal_note, takeover_note, timed_stall_reason, untimed_stall_reason,
+    HideableConcept, StepNarration, describe_upcoming_action, lagging_replica,
+    lagging_replica_note, loss_note, missed_decision_note, outdated_leaders,
+    pending_configuration_note, preview_action_narration, repair_advice, reproposal_note,
+    takeover_note, timed_stall_reason, untimed_stall_reason,
 };
-use crate::engine::protocol::CommandId;
-use crate::engine::sim::{Action, Step};
+use crate::engine::protocol::{CommandId, LeaderId};
+use crate::engine::sim::{Action, Step, World, next_client_request};
 
 const FIRST_STEP_ADVICE: &str =
     "The cluster has just started. Press <kbd>Space</kbd> to take a step.";
@@ -107,6 +108,46 @@ impl StatusLine {
     }
 }
 
+/// Why a run has stalled, and what the user can do about it.
+pub struct StallExplanation {
+    /// The text of the status line. If there is a `remedy`, the text names its key.
+    pub text: String,
+    /// What would continue the run. This is `None` if the cluster needs a
+    /// [`Repair`](crate::engine::sim::Repair) instead, or if neither remedy applies.
+    pub remedy: Option<Remedy>,
+    /// The leader that `text` says has been replaced, if any.
+    pub(crate) outdated_leader: Option<LeaderId>,
+}
+
+impl StallExplanation {
+    /// Appends the advice for `remedy` to `reason`. Together they should fit on one row of an
+    /// 80-column screen, because a second row would displace the "Last:" line.
+    fn new(reason: String, remedy: Option<Remedy>) -> Self {
+        let advice = match remedy {
+            Some(Remedy::Submit) => " Press <kbd>s</kbd> to submit a command.",
+            Some(Remedy::Heal) => " Press <kbd>h</kbd> to heal the network.",
+            None => "",
+        };
+        Self { text: reason + advice, remedy, outdated_leader: None }
+    }
+}
+
+/// A way to continue a run that has ended while a leader or a replica is still out of date.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Remedy {
+    /// Submit a new command, whose messages show the process what it has missed.
+    Submit,
+    /// Heal the network, so that messages can reach the process.
+    Heal,
+}
+
+impl Remedy {
+    /// Returns [`Self::Submit`] if a client is up.
+    fn submit_if_possible(world: &World) -> Option<Self> {
+        next_client_request(world).map(|_| Self::Submit)
+    }
+}
+
 /// Returns the caption, and the narration of `step`.
 pub(super) fn page_status_lines(
     input: &SceneInput<'_>,
@@ -141,7 +182,7 @@ pub(super) fn interactive_status_lines(
         lines.push(next_step_line(input, action, disclosure));
     }
     if let Some(explanation) = explain_stall(input) {
-        lines.push(StatusLine::new(Explanation, explanation));
+        lines.push(StatusLine::new(Explanation, explanation.text));
     } else if disclosure.shows_notes
         && let Some(note) = most_important_note(input)
     {
@@ -182,25 +223,48 @@ fn stall_reason(input: &SceneInput<'_>) -> Option<String> {
 
 /// Returns why the run has stalled, and what would help. Returns `None` if the run hasn't stalled,
 /// or if the screen hides stalls.
-pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
+pub fn explain_stall(input: &SceneInput<'_>) -> Option<StallExplanation> {
     let run = input.run;
     if has_hit_run_size_limit(input) {
-        return Some(SIZE_LIMIT_ADVICE.to_owned());
+        return Some(StallExplanation::new(SIZE_LIMIT_ADVICE.to_owned(), None));
     }
     if !Disclosure::of(input).shows_progress {
         return None;
     }
     if let Some(reason) = stall_reason(input) {
         let sentences: Vec<_> = chain([reason], repair_advice(run.state(), run.clock())).collect();
-        return Some(sentences.join(" "));
+        return Some(StallExplanation::new(sentences.join(" "), None));
     }
     if input.next_action.is_some() {
         return None;
     }
-    let Some(leader) = outdated_leaders(run.world()).next().map(|leader| leader.id) else {
-        return lagging_replica_note(run.world());
+    explain_outdated_leader(run.world()).or_else(|| explain_missed_decision(run.world()))
+}
+
+/// If a leader doesn't know that it has been replaced, says how to make it find out. The leader
+/// needs a new command, and working links over which to receive that command and send its p2a.
+fn explain_outdated_leader(world: &World) -> Option<StallExplanation> {
+    let leader = outdated_leaders(world).next()?.id;
+    let is_cut_off_from = |peer| world.is_up(peer) && !world.can_exchange_messages(leader, peer);
+    let remedy = if world.cluster().processes().any(is_cut_off_from) {
+        Some(Remedy::Heal)
+    } else {
+        Remedy::submit_if_possible(world)
     };
-    Some(format!("{leader} still thinks it is active. Only a rejected p2a will tell it otherwise."))
+    let reason = format!("{leader} thinks it is active until a p2a is rejected.");
+    Some(StallExplanation {
+        outdated_leader: Some(leader),
+        ..StallExplanation::new(reason, remedy)
+    })
+}
+
+/// If a replica lacks a decision that it isn't waiting for, says how to make it catch up.
+fn explain_missed_decision(world: &World) -> Option<StallExplanation> {
+    let Some(replica) = lagging_replica(world) else {
+        return Some(StallExplanation::new(missed_decision_note(world)?, Some(Remedy::Heal)));
+    };
+    let reason = format!("{} hasn't noticed that it missed slot {}.", replica.id, replica.slot_out);
+    Some(StallExplanation::new(reason, Remedy::submit_if_possible(world)))
 }
 
 fn has_hit_run_size_limit(input: &SceneInput<'_>) -> bool {

@@ -72,10 +72,10 @@ fn only_the_new_leader_has_a_filled_title_during_and_after_a_partition() {
 #[test]
 fn run_that_ends_with_two_active_leaders_says_how_the_old_one_finds_out() {
     let mut tui = slide(28, 1);
-    tui.press("e L 1 > >").shows("L0 still thinks it is active");
-    tui.shows("will tell it otherwise.").does_not_show("Nothing is left");
+    tui.press("e L 1 > >").shows("L0 thinks it is active until a p2a is rejected.");
+    tui.shows("Press s to submit a command.").does_not_show("Nothing is left");
     tui.press("c A 0").shows("Last: A0 crashes");
-    tui.shows("will tell it otherwise.");
+    tui.shows("Press s to submit a command.");
     tui.press("s enter");
     tui.press_until("space", 30, |tui| !tui.is_active(0));
 }

@@ -225,6 +225,7 @@ impl FreePlay {
 
     pub(super) fn why_no_next_step(&self) -> String {
         explain_stall(&self.scene_input())
+            .map(|stall| stall.text)
             .or_else(|| missed_decision_note(self.run().world()))
             .unwrap_or_else(|| "Nothing is left to do.".to_owned())
     }
@@ -353,7 +354,8 @@ impl FreePlay {
         Ok(())
     }
 
-    /// Reveals the processes and fields involved in the `taken` steps and in the next step. Also
+    /// Reveals the processes and fields involved in the `taken` steps and in the next step. If
+    /// there is no next step, reveals any outdated leader that the status line talks about. Also
     /// restarts autoplay's wait.
     fn after_run_change<'a>(&mut self, taken: impl IntoIterator<Item = &'a Action>) {
         let cluster = self.run().world().cluster();
@@ -362,6 +364,10 @@ impl FreePlay {
         }
         if let Some(action) = self.stepper.next_action() {
             self.visibility.reveal_upcoming_step(action, cluster);
+        } else if let Some(stall) = explain_stall(&self.scene_input())
+            && let Some(leader) = stall.outdated_leader
+        {
+            self.visibility.reveal_process(leader.into());
         }
         self.autoplay.restart_wait();
     }
