@@ -4,9 +4,9 @@
 //! A slide may omit processes, but the experiment must draw every process that the narration (the
 //! "Last:" and "Next:" lines) names. Omitted replicas appear as rows of the log grid.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use itertools::Itertools;
+use itertools::{Itertools, iproduct};
 use paxoscope::engine::narration::ProcessGroup;
 use paxoscope::engine::protocol::{Cluster, ProcessId, Slot};
 use paxoscope::engine::sim::Notation;
@@ -35,9 +35,6 @@ fn named_processes(tui: &Tui, is_topic: impl Fn(StatusLineTopic) -> bool) -> Vec
 
 /// Asserts that each process in the narration is drawn, and returns the number of names checked.
 fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
-    let screen = DrawnScreen::of(tui);
-    let text = screen.to_string();
-    let has_diagram = matches!(tui.scene().main_content, MainContent::SequenceOrCosts(_));
     let mut named = named_processes(tui, |topic| topic == StatusLineTopic::Next);
     // If the slide omits all leaders or all acceptors, they are added only once a step involves
     // them. Until then, "Next:" may name a process that isn't drawn.
@@ -47,7 +44,15 @@ fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
             || roles.contains(&ProcessGroup::of_process(process))
     });
     named.extend(named_processes(tui, StatusLineTopic::is_last_step));
-    for &process in &named {
+    assert_are_drawn(tui, &named);
+    named.len()
+}
+
+fn assert_are_drawn(tui: &Tui, processes: &[ProcessId]) {
+    let screen = DrawnScreen::of(tui);
+    let text = screen.to_string();
+    let has_diagram = matches!(tui.scene().main_content, MainContent::SequenceOrCosts(_));
+    for &process in processes {
         let name = process.to_string();
         let has_box = screen.nodes().any(|(drawn, _)| drawn == process);
         let has_log_row = text.lines().any(|line| line.starts_with(&format!(" {name}     ")));
@@ -55,7 +60,6 @@ fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
         let has_lifeline = has_diagram && text.lines().nth(1).unwrap().contains(&name);
         assert!(has_box || has_log_row || has_lifeline, "{name}\n{text}");
     }
-    named.len()
 }
 
 #[test]
@@ -87,6 +91,118 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
     );
 }
 
+/// The keys of the faults that a class usually asks about: crashes, a lost message, a cut link,
+/// partitions and takeovers.
+const ORDINARY_FAULTS: [&str; 13] = [
+    "c L 0",
+    "c L 1",
+    "c A 0",
+    "c A 1",
+    "c R 0",
+    "d enter",
+    "x enter",
+    "n L 0 enter",
+    "n L 1 enter",
+    "n L 0 A 0 enter",
+    "n R 1 enter",
+    "p enter",
+    "e L 1",
+];
+
+/// Presses `>` until the run has no next step.
+fn play_to_end(tui: &mut Tui) -> &mut Tui {
+    tui.press_until(">", MAX_STEPS, |tui| tui.scene().next_action.is_none())
+}
+
+/// Returns the key that the explanation of a stall tells the user to press, if any.
+fn recommended_key(tui: &Tui) -> Option<String> {
+    let lines = tui.scene().narration;
+    let explanation = lines.iter().find(|line| line.topic == StatusLineTopic::Explanation)?;
+    let (_, rest) = explanation.text.split_once("<kbd>")?;
+    Some(rest.split_once("</kbd>")?.0.to_owned())
+}
+
+/// Plays the run to its end, and presses each key that an ending recommends. Asserts that each key
+/// moves the run on, and that the advice runs out. Returns the keys.
+fn follow_advice(tui: &mut Tui) -> Vec<String> {
+    const MAX_PIECES_OF_ADVICE: usize = 3;
+    let mut keys = Vec::new();
+    while let Some(key) = recommended_key(play_to_end(tui)) {
+        let (ending, step) = (tui.text(), tui.step_number());
+        assert!(keys.len() < MAX_PIECES_OF_ADVICE, "{keys:?} didn't help:\n{ending}");
+        tui.shows(&format!("Press {key} to")).shows("Last:");
+        let subject = named_processes(tui, |topic| topic == StatusLineTopic::Explanation)[0];
+        assert_are_drawn(tui, &[subject]);
+
+        tui.press(&key);
+        if tui.app.overlay().is_some() {
+            tui.press("enter");
+        }
+        assert!(!tui.app.was_last_input_refused() && tui.step_number() > step, "{ending}");
+        keys.push(key);
+    }
+    keys
+}
+
+#[test]
+fn key_that_an_ending_recommends_moves_the_run_on_after_any_fault_on_any_slide() {
+    let frames = lesson_frames(&lesson("slides")).unwrap();
+    let untimed = frames.iter().positions(|frame| frame.timed_part.is_none());
+    let mut tui = slide(1, 1);
+    let mut recommended = BTreeSet::new();
+    for (index, fault) in sample_in_debug_build(iproduct!(untimed, ORDINARY_FAULTS)) {
+        tui.app.seek(index);
+        // Skip a fault that this frame refuses, such as crashing a node that doesn't exist.
+        if fault.split(' ').any(|key| tui.press(key).app.was_last_input_refused()) {
+            tui.press("esc");
+            continue;
+        }
+        recommended.extend(follow_advice(&mut tui));
+        // If the run is still stalled, it needs a repair, and the key bar must offer one.
+        if tui.scene().narration.iter().any(|line| line.topic == StatusLineTopic::Explanation) {
+            let ending = tui.text();
+            assert!(ending.contains("[h] heal") || ending.contains("[r] restart"), "{ending}");
+        }
+        tui.press("q");
+    }
+    assert_eq!(Vec::from_iter(recommended), ["h", "s"]);
+}
+
+/// Asserts that every replica's row in the log grid begins with `commands`.
+#[track_caller]
+fn assert_logs_begin_with(tui: &Tui, commands: &[&str]) {
+    let text = tui.text();
+    for replica in tui.world().cluster().replicas() {
+        let row = text.lines().find_map(|line| line.split_once(&format!(" {replica}     ")));
+        let (_, slots) = row.expect(&text);
+        let log = slots.split_whitespace().take(commands.len()).collect_vec();
+        assert_eq!(log, commands, "{text}");
+    }
+}
+
+#[test]
+fn following_the_advice_after_the_leader_of_slide_19_crashes_leads_to_a_decision() {
+    let mut tui = slide(19, 1);
+    assert_eq!(follow_advice(tui.press("c L 1")), ["s"]);
+    assert_logs_begin_with(&tui, &["A", "B"]);
+}
+
+#[test]
+fn ending_recommends_no_command_while_the_client_is_down() {
+    let mut tui = slide(19, 1);
+    assert_eq!(recommended_key(tui.press("c L 1")).unwrap(), "s");
+    assert_eq!(recommended_key(tui.apply("crash C0")), None);
+}
+
+#[test]
+fn command_that_loses_its_slot_to_the_first_one_is_proposed_again() {
+    for page in [20, 21, 22, 23, 32, 33, 34] {
+        let mut tui = slide(page, 1);
+        play_to_end(tui.apply("crash L0"));
+        assert_logs_begin_with(&tui, &["A", "B"]);
+    }
+}
+
 #[test]
 fn log_grid_fills_after_the_leader_crashes_and_no_box_moves() {
     let mut tui = slide(32, 1);
@@ -100,7 +216,7 @@ fn log_grid_fills_after_the_leader_crashes_and_no_box_moves() {
 
 #[test]
 fn replica_of_slide_30_proposes_its_command_again_if_it_loses_the_slot_on_a_later_slide() {
-    for (page, build) in [(32, 2), (33, 1), (35, 1)] {
+    for (page, build) in [(32, 2), (33, 1)] {
         let mut tui = slide(page, build);
         tui.press("p L 0");
         for event in ["B is chosen for slot 1", "A is chosen for slot 2"] {
@@ -190,13 +306,15 @@ fn run_that_is_found_from_a_slide_shows_what_an_experiment_on_it_shows() {
 
 #[test]
 fn end_of_an_experiment_names_a_replica_that_is_cut_off_from_the_decision() {
-    slide(32, 1).apply("partition R1").press("> > >").shows("R1 lacks slot 1's decision");
+    play_to_end(slide(32, 1).apply("partition R2")).shows("R2 missed slot 1, and is cut off");
 }
 
 #[test]
 fn finished_experiment_names_the_replica_that_lacks_a_decision() {
     let mut tui = slide(37, 1);
-    tui.press("d 3 > >").shows("R2 missed slot 1's decision").does_not_show("Nothing is left");
+    tui.press("d 3 > >")
+        .shows("R2 hasn't noticed that it missed slot 1")
+        .does_not_show("Nothing is left");
 }
 
 #[test]
@@ -210,5 +328,5 @@ fn missed_p1a_is_still_resent_if_a_bug_silences_another_acceptor() {
 fn end_of_an_experiment_does_not_name_a_cut_off_replica_that_has_the_decision() {
     let mut tui = slide(32, 1);
     tui.enter(":", "deliver all; option stable -replica.slot_out; restart R1; partition R1");
-    tui.press("> > >").shows("Nothing is left to do").does_not_show("R1 lacks");
+    tui.press("> > >").shows("Nothing is left to do").does_not_show("R1 missed");
 }

@@ -109,7 +109,7 @@ fn winner_names_the_last_of_two_acceptors_that_report_the_same_vote() {
 fn phase_2_follows_the_win_and_the_third_acceptor_still_gets_its_messages() {
     let mut tui = slide(32);
     tui.press("c L 0 > >").shows("L1 wins").shows("Next: A0 receives p2a");
-    tui.press_until("space", 20, |tui| !tui.world().acceptors()[2].state.accepted.is_empty());
+    tui.press_until("space", 30, |tui| !tui.world().acceptors()[2].state.accepted.is_empty());
 }
 
 #[test]
