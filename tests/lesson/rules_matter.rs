@@ -226,3 +226,15 @@ fn late_vote_in_a_lower_ballot_erases_nothing_without_state_reduction() {
     // This p2a exists only if A1 kept its vote for B and reported it.
     run.apply_line("deliver L0>A0 p2a(1.0, 1, B)").unwrap();
 }
+
+/// The page says that a test of agreement fails on this schedule, but its task ends as soon as both
+/// commands are chosen. Such a test only sees decisions, so both leaders must go on to send one.
+#[test]
+fn following_the_lowest_ballot_gets_two_commands_decided() {
+    let frames = lesson_frames(&lesson("debug-from-logs")).unwrap();
+    let title = "Turn the bug into a disagreement";
+    let solved = frames.into_iter().rfind(|frame| frame.page_spec().title.as_str() == title);
+    let mut run = solved.unwrap().run;
+    run.apply_line("deliver A2>L1 p2b; deliver A0>L0 p2b; deliver A1>L0 p2b").unwrap();
+    assert_eq!(run.history().decided_commands_in_slot(Slot(1)).count(), 2);
+}
