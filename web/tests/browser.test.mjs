@@ -64,14 +64,14 @@ async function assertResultWasCopied(page) {
   assertResultMatchesTerminal(await paste(page), await page.evaluate(() => ({ ...localStorage })))
 }
 
-async function dropLesson(page, text) {
+async function dropLesson(page, text, firstPageText = "Which one is active?") {
   const dataTransfer = await page.evaluateHandle(text => {
     const transfer = new DataTransfer()
     transfer.items.add(new File([text], "lesson.ron"))
     return transfer
   }, text)
   await page.dispatchEvent("main", "drop", { dataTransfer })
-  await waitForText(page, "Which one is active?", "#description")
+  await waitForText(page, firstPageText, "#description")
 }
 
 const screenshot = (page, name) => page.screenshot({ path: join(process.env.PAGE_DIR, "screenshots", `${name}.png`) })
@@ -571,7 +571,13 @@ test("phone: a seventh and an eighth message are in sight too", async () => {
 })
 
 test("phone: messages that don't fit leave room for a mistake, and say that there are more", async () => {
-  const page = await open("#raft/3", { ...PHONE, reducedMotion: "reduce" })
+  // Add three p1a messages to the six messages of the task on page 3.
+  const crowdedLesson = readFileSync(new URL("../../lessons/raft.ron", import.meta.url), "utf8")
+    .replace('id: "raft"', 'id: "crowded"')
+    .replace("deliver R0>L0 propose(2, B)", "$&; resend L1")
+  const page = await open("", { ...PHONE, reducedMotion: "reduce" })
+  await dropLesson(page, crowdedLesson, "you know Raft")
+  await press(page, ">", ">")
   await page.locator("#moreMessages").waitFor()
   await tap(page, "p1a")
   await assertReadable(page.locator("#text p", { hasText: "B needs two votes" }))
