@@ -274,7 +274,8 @@ impl LogRule {
                  adopted from another leader"
             }
             Self::OneCommandPerBallot => {
-                "overwriting the proposal for a slot, or reusing a ballot after a restart"
+                "overwriting the proposal for a slot, keeping the leader's own proposal beside a \
+                 reported one, or reusing a ballot after a restart"
             }
             Self::QuorumOfPromises => {
                 "counting a duplicated p1b twice, counting a stale p1b from an earlier ballot, or \
