@@ -249,7 +249,8 @@ pub(crate) fn run_sandbox(args: &SandboxArgs, flags: &DisplayFlags) -> Result<Ex
     if let Some(error) = &run_error {
         print_error(error);
     }
-    run_app(library, Some(session), run_error.or(library_error), flags)
+    let errors = chain(library_error, run_error).reduce(|first, next| format!("{first}\n{next}"));
+    run_app(library, Some(session), errors, flags)
 }
 
 #[derive(clap::Args, Debug)]

@@ -499,6 +499,19 @@ fn file_that_loads_only_in_part_says_so_on_the_full_screen() {
 }
 
 #[test]
+fn error_in_a_run_does_not_hide_that_a_saved_file_did_not_load() {
+    let data = tempdir().unwrap();
+    let progress = data.path().join("paxoscope/progress");
+    fs::create_dir_all(&progress).unwrap();
+    fs::write(progress.join("lesson-roles.ron"), "garbage").unwrap();
+    let file = data.path().join("bad.ron");
+    fs::write(&file, r#"(format: 1, actions: ["crash A9"])"#).unwrap();
+    let terminal = Terminal::start(data.path(), &["sandbox", file.to_str().unwrap()]);
+    terminal.wait_for("1 saved file didn't load");
+    terminal.wait_for("A9");
+}
+
+#[test]
 fn exported_file_does_not_depend_on_the_terminal() {
     let data = tempdir().unwrap();
     let export = |name: &str, environment: &str| {
