@@ -17,7 +17,9 @@ use crate::engine::timeline::{RunTree, UnrecordedRun};
 /// and a longer part is sped up.
 const MAX_PLAYING_TIME: Duration = Duration::from_secs(5);
 
-/// A run at the state that is on screen. Only [`Self::get_or_replay`] can be expensive.
+/// The run that is on screen, at its current step.
+///
+/// All methods are cheap except [`Self::get_or_replay`], which may have to replay a plot's run.
 #[derive(Clone, Copy, Debug)]
 pub enum ShownRun<'a> {
     /// An ordinary run, with all its steps in memory.

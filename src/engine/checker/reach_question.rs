@@ -124,13 +124,13 @@ impl ReachQuestion {
         Self { wanted: with_command_ids(votes, context), fresh_start: Some(setup), numbering }
     }
 
-    /// Returns the grid of votes that illustrates a "No" with `reason`. The grid has the votes that
-    /// `start` has for the first slot, and the hypothetical votes that the question asks for.
-    /// Ballots are written in the question's notation.
+    /// Returns the grid of votes to show when the answer is "No". The grid combines the first
+    /// slot's votes in `start` with the votes that the question asks for. If `reason` names an
+    /// impossible vote, its row is marked. Ballots are written in the question's notation.
     ///
-    /// Returns `None` if the question adds no vote. Also returns `None` if `reason` says that a
-    /// vote would have to be undone, because a grid can't show that. A question with `A0 none` can
-    /// have such a reason.
+    /// Returns `None` if the question adds no vote. Also returns `None` if the question needs a
+    /// vote to be undone, because a grid can't show that. An example is asking for `A0 none` after
+    /// A0 has voted.
     pub fn unreachable_votes(&self, start: &State, reason: Option<&Reason>) -> Option<VoteGrid> {
         if matches!(reason, Some(Reason::AlreadyVoted { .. })) {
             return None;

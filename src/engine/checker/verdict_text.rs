@@ -120,9 +120,11 @@ impl VerdictWriter<'_> {
     /// Explains why no command is chosen in any run that ends with the `wanted` votes. Returns
     /// `None` if those votes don't prove that.
     ///
-    /// Suppose that a command is chosen in ballot b. Then each acceptor of a phase 2 `quorum` has
-    /// its highest vote in b or above. If quorums intersect, all votes in b or above are also for
-    /// that command.
+    /// If a command is chosen in ballot b, then a phase 2 `quorum` of acceptors has voted in b or
+    /// above, and all votes in b or above are for that command. So nothing is chosen if no ballot
+    /// meets both conditions. For example, let the highest votes of three acceptors be A in 1.0, B
+    /// in 2.1 and A in 3.0. A ballot above 2.1 fails the first condition, and any other ballot
+    /// fails the second.
     fn why_nothing_is_chosen(
         &self,
         wanted: &HighestPValues,

@@ -123,9 +123,9 @@ impl ViewOptions {
             && (self.shows_process(envelope.from) || self.shows_process(envelope.to))
     }
 
-    /// Returns `true` if a bug is enabled that the student is meant to find. The narration must
-    /// then avoid any claim that some bug could make false. Otherwise its wording would reveal
-    /// which bug is on.
+    /// Returns `true` if a bug is enabled that the student is meant to find. Unsafe storage and
+    /// quorums that don't intersect count as bugs here. The narration must then avoid any claim
+    /// that some bug could make false. Otherwise its wording would reveal which bug is on.
     pub(crate) fn hides_enabled_bug(&self, context: &ProtocolContext) -> bool {
         !self.shows_concept(HideableConcept::RuleChanges) && !context.is_correct_paxos()
     }

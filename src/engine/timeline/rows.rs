@@ -66,9 +66,9 @@ impl LabelRows {
         for (place, anchor) in places.iter_mut().zip(anchors) {
             place.take_if(|(old_anchor, _)| {
                 let has_left_anchor = Some(*old_anchor) != anchor;
-                // While `is_crowded` is set, the screen ignores the stored rows, and draws an
-                // acceptor's only label in row 0. When the flag is cleared, store row 0 for that
-                // label, so that the label doesn't jump to another row.
+                // While `is_crowded` is set, the screen ignores the stored rows at the acceptors,
+                // and draws an acceptor's only label in row 0. When the flag is cleared, store row
+                // 0 for that label, so that the label doesn't jump to another row.
                 let needs_first_row = has_crowd_ended && is_acceptor(old_anchor);
                 has_left_anchor || needs_first_row
             });

@@ -504,12 +504,12 @@ impl RunTree {
     pub fn jump(&mut self, target: TreeNodeId) {
         self.nodes.jump(target);
         let (current, end) = (self.current_node_id(), self.branch_end());
-        // Forget the undone change once it is no longer ahead. In that case the user has either
-        // redone the change or moved to another branch, so there is nothing left to bypass.
+        // If the user has undone a change such as a crash, the next step continues without it. That
+        // stops applying once they redo the change or move to another branch, so forget it then.
         self.undone_change.take_if(|&mut node| !self.nodes.is_ahead_of_cursor(node));
-        // Discard a pending timing change when the user leaves the node where it was made, because
-        // the recorded steps have their own timing. The exception is a change at the end of the
-        // branch. No recorded step follows that node, so the change still applies to the next new
+        // Suppose that the user turns on timed mode at step 5, and then jumps elsewhere before
+        // taking a step. Discard that change, because the recorded steps have their own timing. But
+        // keep it if step 5 is the end of the branch, because it still applies to the next new
         // step.
         self.pending_timing.take_if(|timing| timing.node != current && timing.node != end);
     }

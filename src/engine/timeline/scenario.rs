@@ -172,8 +172,8 @@ fn find_node_at_saved_position(
     }
 }
 
-/// Applies `lines`. An error's path is that of the failing line in the `actions` field under
-/// `parent_path`.
+/// Applies `lines`, which come from the `actions` field of the item at `parent_path`. If a line
+/// fails, the error points to that line in the file.
 fn replay_saved_lines(
     run: &mut RunTree,
     parent_path: &FieldPath,

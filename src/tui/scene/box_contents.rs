@@ -60,9 +60,9 @@ pub enum ReplyStatus {
 impl Tally {
     /// Returns the tally that `leader` shows in `state`, or `None` if it is counting nothing.
     ///
-    /// If `last_step` delivered a reply to a scout or commander, this is the tally of that scout or
-    /// commander, even if the reply completed the quorum. Otherwise it is the tally of the
-    /// election, or of the first slot that awaits votes.
+    /// If `last_step` delivered a reply to a commander, or to the scout of the current ballot, this
+    /// is the tally of that commander or scout, even if the reply completed the quorum. Otherwise
+    /// it is the tally of the election, or of the first slot that awaits votes.
     pub fn new(
         view: &ViewOptions,
         state: &State,

@@ -1,5 +1,5 @@
-//! The *story* of a screen determines what its [picture](super::picture) emphasizes about the last
-//! step and the next step.
+//! Decides what a [picture](super::picture) emphasizes, such as the field that the last step
+//! changed, or the message that Space delivers next. These choices are the screen's *story*.
 //!
 //! Most of the differences between the pictures of different screens are decided here.
 //! [Free play](crate::tui::app::Session) and tasks normally highlight the next message to be
@@ -211,7 +211,7 @@ pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
 }
 
 /// Returns the message that the last step delivered. If an acceptor replied to that message,
-/// returns the reply instead.
+/// returns the reply instead, unless the reply isn't drawn.
 fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
     let is_from_acceptor = |envelope: &Envelope| matches!(envelope.from, ProcessId::Acceptor(_));
     let delivered = shown_delivery(input)?;

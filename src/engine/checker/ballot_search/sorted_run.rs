@@ -1,9 +1,12 @@
 //! A run that is sorted by ballot, and the moves that extend it.
 //!
-//! Each ballot gets one *turn*, in which its messages are delivered, and lower ballots go first. A
-//! *move* is a few actions that the search takes together, such as the delivery of a request and of
-//! its reply. The [parent module](super) proves that these moves miss no reachable goal. Its proof
-//! rewrites any run into a sorted one by eight changes, cited here as "change 3" and so on.
+//! In a sorted run, the messages of ballot 0.0 are delivered first, then those of 0.1, and so on.
+//! The part of the run that belongs to one ballot is that ballot's *turn*. A *move* is a few
+//! actions that the search takes together, such as the delivery of a request and of its reply.
+//!
+//! The [parent module](super) proves that these moves miss no reachable goal. The proof lists eight
+//! changes that turn any run into a sorted one. Comments in this file cite them by number, as in
+//! "change 3".
 
 use std::iter::successors;
 use std::rc::Rc;

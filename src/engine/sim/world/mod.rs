@@ -39,9 +39,12 @@ pub struct World {
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) next_workload_index: usize,
-    /// The highest slot that [`Action::Propose`](super::Action::Propose) has used, or that replicas
-    /// were allowed to use before `WINDOW` was changed. This slot may have a proposal even if it
-    /// lies beyond the current window. A new configuration must therefore take effect after it.
+    /// The highest slot that may have a proposal even if it lies beyond the current window. A new
+    /// configuration must take effect after this slot.
+    ///
+    /// Such a proposal can arise in two ways. [`Action::Propose`](super::Action::Propose) can use
+    /// any slot. Also, if `WINDOW` shrinks from 5 to 2, a replica may already have proposed for
+    /// slot 5.
     last_slot_barred_to_new_configurations: Option<Slot>,
 }
 

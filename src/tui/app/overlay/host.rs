@@ -38,7 +38,10 @@ impl OverlayHost {
         self.refusal = None;
     }
 
-    /// Opens `overlay` even though the open task forbids every choice in it, and shows `reason`.
+    /// Opens `overlay` with the `reason` why the current task doesn't allow its move.
+    ///
+    /// The overlay opens anyway, so that it consumes the next key. Otherwise, in a task that
+    /// forbids drops, the `2` of `d 2` would deliver message 2.
     pub(crate) fn open_refused(&mut self, overlay: Overlay, reason: &InputError) {
         self.open(overlay);
         self.refusal = Some(reason.to_string());

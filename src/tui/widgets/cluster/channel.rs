@@ -309,13 +309,11 @@ fn bus_depths<'f, 't>(fans: &'f [Fan<'t>], usual_depth: u16) -> Vec<(&'f Fan<'t>
 
 /// Returns the index of the fan whose bus should be nearest the hubs.
 ///
-/// Each fan's score is the number of ports that lie within the horizontal extent of its bus,
-/// widened by one cell on each side. The lowest score wins, because the nearest bus crosses the
-/// stem of every other port that it passes.
+/// The nearest bus crosses the stem of every other port that it passes, so the fan whose bus passes
+/// the fewest ports wins. A port also counts if it is one cell beyond an end of the bus.
 ///
-/// The trail of a delivered reply is favored in two ways: its score counts only the ports of its
-/// own hub, and it wins a tie. The reason is that the trail's bus can then share a row with the
-/// delivered label, which saves a row.
+/// The trail of a delivered reply is favored, because its bus can share the nearest row with the
+/// delivered label. The trail wins a tie, and the ports of other hubs don't count against it.
 fn outermost(fans: &[&Fan<'_>]) -> Option<usize> {
     fans.iter().position_min_by_key(|fan| {
         let passed =

@@ -85,9 +85,11 @@ const GAP_BEFORE_WIRE: u16 = 4;
 /// label. If the tag were closer, it would look like the first word of another label.
 const MARGIN_AROUND_LOOSE_TAG: Margin = Margin::new(8, 0);
 
-/// Returns `true` if the delivered label takes priority over ordinary waiting labels. A highlighted
-/// message always has priority. A scripted delivery or a milestone has priority only in a lane with
-/// several rows.
+/// Returns `true` if the delivered label gets its room before the labels of ordinary waiting
+/// messages.
+///
+/// It does if its prominence is `Highlighted`. In a lane with several rows, it also does if a
+/// lesson's script delivered the message, or if the delivery was a milestone.
 pub(super) fn is_important(delivered: &LaneMessage<'_>) -> bool {
     let prominence = delivered.view().prominence;
     prominence == Prominence::Highlighted

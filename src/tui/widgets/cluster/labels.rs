@@ -446,14 +446,15 @@ impl MessageLabel<'_> {
         Wording { ends, contents, has_note: false, has_space_after_arrowhead: false }
     }
 
-    /// Returns the ways to name the ends of the message, the most explicit first.
+    /// Returns the ways in which the label may name the sender and the receiver, the longest first.
+    /// For example, `L0→A1 p2a` may be shortened to `L0 p2a`, and then to `p2a`.
     fn ends_to_try(self) -> &'static [NamedEnds] {
         use NamedEnds::{Both, Neither, Receiver, Sender};
         let is_at_receiver = self.anchor == self.message.envelope.to;
         if self.message.is_just_delivered() {
-            // Always name the sender of a delivered reply, because its label has moved to the hub
-            // and may now be above another acceptor. A request may omit its sender if it has a
-            // trail.
+            // Always name the sender of a delivered reply. Its label is drawn at the leader, so
+            // A0's reply may end up above A1. A delivered request may omit its sender if a trail
+            // shows where it came from.
             let may_omit_sender = self.wire == WireState::ShowsEnds && is_at_receiver;
             return if may_omit_sender { &[Both, Sender, Neither] } else { &[Both, Sender] };
         }
