@@ -505,7 +505,7 @@ fn error_in_a_run_does_not_hide_that_a_saved_file_did_not_load() {
     fs::create_dir_all(&progress).unwrap();
     fs::write(progress.join("lesson-roles.ron"), "garbage").unwrap();
     let file = data.path().join("bad.ron");
-    fs::write(&file, r#"(format: 1, actions: ["crash A9"])"#).unwrap();
+    fs::write(&file, r#"(format: 1, actions: ["elect L0", "crash A9"])"#).unwrap();
     let terminal = Terminal::start(data.path(), &["sandbox", file.to_str().unwrap()]);
     terminal.wait_for("1 saved file didn't load");
     terminal.wait_for("A9");
