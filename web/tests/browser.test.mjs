@@ -817,6 +817,7 @@ const KINDS_OF_SCREEN = {
   "a prompt with a cluster": ["#sandbox", "c"],
   "a prompt without a cluster": ["#leader-election/11", "c"],
   "an experiment": ["#slides/32", "c", "L", "0"],
+  "a waiting experiment": ["#slides/19", "c", "L", "1"],
   "a sandbox with many messages": ["#sandbox", ">", "p", "L", "0", "End"],
   "the fault menu": ["#sandbox", "f"],
   "the options": ["#sandbox", "o"],
