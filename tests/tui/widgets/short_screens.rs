@@ -7,6 +7,9 @@ use paxoscope::engine::protocol::ProcessId;
 use crate::common::screen::Tui;
 use crate::tui::fixtures::{DrawnScreen, for_each_sampled_lesson_frame, page, sandbox};
 
+const CUT_OFF_TEXT: &str = " …\n";
+const HIDDEN_CHOICES: &str = "more (arrows)";
+
 /// What a lesson's frame shows, regardless of where on the screen.
 #[derive(PartialEq, Debug)]
 struct Contents {
@@ -17,6 +20,7 @@ struct Contents {
     /// The number of phases that a sequence diagram brackets.
     phases: usize,
     has_whole_text: bool,
+    has_all_choices: bool,
 }
 
 impl Contents {
@@ -32,7 +36,8 @@ impl Contents {
             processes: screen.nodes().map(|(process, _)| process).collect(),
             figure_rows: strip.chain(code).chain(grid).map(str::to_owned).collect(),
             phases: ["│ phase", "╮ phase"].iter().flat_map(|name| text.matches(name)).count(),
-            has_whole_text: !text.contains(" …\n") && !text.contains("more (↑↓)"),
+            has_whole_text: !text.contains(CUT_OFF_TEXT),
+            has_all_choices: !text.contains(HIDDEN_CHOICES),
         }
     }
 }
@@ -56,6 +61,18 @@ fn every_frame_shows_at_22_and_23_rows_what_it_shows_at_24() {
     }
     for_each_sampled_lesson_frame(check);
     assert!(losses.is_empty(), "{}", losses.join("\n"));
+}
+
+/// [`Contents`] relies on these markers to notice that something is missing.
+#[test]
+fn text_and_choices_that_do_not_fit_are_marked() {
+    let long = "word ".repeat(400);
+    Tui::pages(&format!(r#"Page(title: "T", say: "{long}")"#)).shows(CUT_OFF_TEXT);
+    let question = format!(
+        r#"Page(title: "T", kind: Question(ask: "Which?",
+            right: (text: "A {long}", why: "Yes."), wrong: [(text: "B {long}", why: "No.")]))"#
+    );
+    Tui::pages(&question).shows(HIDDEN_CHOICES);
 }
 
 #[test]
