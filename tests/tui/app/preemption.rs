@@ -6,6 +6,7 @@
 use paxoscope::engine::protocol::{Ballot, LeaderId};
 use paxoscope::engine::sim::{ActionKind, CommandSubmissionMode, plan_preemption};
 use paxoscope::engine::timeline::suggested_action;
+use paxoscope::tui::scene::StatusLineTopic;
 
 use crate::common::screen::Tui;
 use crate::{STRIDE, reduced_in_debug_build, sample_in_debug_build};
@@ -164,7 +165,17 @@ fn preemption_by_a_rival_without_a_quorum_is_refused_at_once() {
 
 #[test]
 fn deposed_leader_is_not_said_to_have_a_majority_or_to_lack_a_command() {
-    sandbox().press("> n L 0 A 0 enter > > > h > space").does_not_show("has a majority");
     let mut tui = sandbox();
-    tui.press("> n L 0 R 0 A 0 enter > > > space space space").does_not_show("needs a command");
+    tui.press(">").shows("has a majority").press("n L 0 A 0 enter > > > h");
+    tui.press_until("space", 20, |tui| tui.text().contains("Next: L0 receives p1b"));
+    tui.press("space").shows("L0 ignores this rejection: it has already finished phase 1.");
+    tui.does_not_show("has a majority");
+
+    // L0 already has a command to propose when the client submits another one.
+    let mut tui = sandbox();
+    tui.press("> n L 0 R 0 A 0 enter > > >");
+    tui.press_until("space", 20, |tui| tui.text().contains("Last: C0 submits"));
+    tui.shows("thinks it's active");
+    let topics: Vec<_> = tui.scene().narration.iter().map(|line| line.topic).collect();
+    assert_eq!(topics, [StatusLineTopic::Last, StatusLineTopic::Next], "{}", tui.text());
 }
