@@ -140,7 +140,7 @@ fn autoplay_waits_behind_the_blank_screen() {
 
 #[test]
 fn prompts_and_announcements_promise_only_what_follows() {
-    sandbox().press("> p").shows("take over from L0").does_not_show("ballot above");
+    sandbox().press("> p").shows("let another leader take over from L0.");
     let mut tui = sandbox_after("option bugs +reuse_ballot; elect L0; deliver all; restart L0");
-    tui.press("esc").shows("starts an election").does_not_show("there has been none");
+    tui.press("esc").shows("L0 starts an election because no leader is active.");
 }

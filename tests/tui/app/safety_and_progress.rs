@@ -134,7 +134,12 @@ fn disjoint_quorums_are_safe_only_until_the_leaders_disagree() {
 
 #[test]
 fn what_if_does_not_narrate_the_setup_of_its_page() {
-    slide("20").press("o right right enter").does_not_show("drops").shows("tolerates 2");
+    let mut tui = slide("20");
+    tui.press("o right right enter").shows("tolerates 2");
+    let narrates_step =
+        |tui: &Tui| tui.scene().narration.iter().any(|line| line.topic.is_last_step());
+    assert!(!narrates_step(&tui), "{}", tui.text());
+    assert!(narrates_step(tui.press("space")), "{}", tui.text());
 }
 
 #[test]

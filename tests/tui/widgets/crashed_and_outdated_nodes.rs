@@ -3,6 +3,7 @@
 //! A crashed node is *filled*: it has a background color. So is the title of an active leader,
 //! until a quorum adopts a higher ballot and the leader is *outdated*.
 
+use paxoscope::tui::scene::StatusLineTopic;
 use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::style::{Color, Modifier};
 
@@ -96,10 +97,20 @@ fn only_a_question_hides_an_outdated_leader_and_does_so_even_after_a_fault() {
     assert!(has_filled_title(&tui, "L0"), "{}", tui.text());
     assert!(tui.press("c R 0").is_in_experiment());
     assert!(has_filled_title(&tui, "L0"), "{}", tui.text());
+    let mut remarks = Vec::new();
     for keys in ["s enter", "> > > >", "e L 0", ">", ">", ">"] {
-        tui.press(keys);
-        tui.does_not_show("thinks").does_not_show("old leader");
+        let mut lines = tui.press(keys).does_not_show("thinks").scene().narration;
+        lines.retain(|line| !line.topic.is_last_step() && line.topic != StatusLineTopic::Next);
+        remarks.extend(lines.into_iter().map(|line| line.text));
     }
+    // No note or explanation gives the outdated leader away in other words.
+    assert_eq!(
+        remarks,
+        [
+            "R0 is down, so this request is lost.",
+            "Slot 1 is decided already, but L0 repeats phase 2 for it."
+        ]
+    );
 }
 
 #[test]

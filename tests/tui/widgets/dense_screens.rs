@@ -207,7 +207,12 @@ fn takeover_note_shortens_its_list_to_fit_one_row() {
 fn command_that_is_proposed_for_two_free_slots_is_not_listed_twice() {
     let mut tui = sandbox_after("propose L0 1 v1; elect L0; deliver all");
     tui.apply("propose L1 2 v3; propose L1 3 v3; elect L1; phase1 L1 A0 A1");
-    tui.shows("Slots 2 and 3 look free.").does_not_show("v3 and v3");
+    tui.shows("Slots 2 and 3 look free.");
+    let note = tui.scene().narration.pop().unwrap().text;
+    assert_eq!(
+        note,
+        "Slots 2 and 3 look free. Slot 1 is decided already, but L1 repeats phase 2 for it."
+    );
 }
 
 #[test]
