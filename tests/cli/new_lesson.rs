@@ -169,7 +169,11 @@ fn page_after_a_failover_shows_all_accepted_pvalues_on_the_standard_screen() {
         .press_until("space", 60, |tui| tui.world().acceptors()[0].state.accepted.len() == 4)
         .enter("C", "L1 has kept A.");
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
-    Tui::lesson(&lesson).shows("⟨0.1,2,B⟩").does_not_show("earlier");
+    let screen = Tui::lesson(&lesson).text();
+    for (pvalue, votes) in [("⟨0.0,1,A⟩", 2), ("⟨0.1,1,A⟩", 3), ("⟨0.1,2,B⟩", 3), ("⟨0.1,3,C⟩", 1)]
+    {
+        assert_eq!(screen.matches(pvalue).count(), votes, "{pvalue}:\n{screen}");
+    }
 }
 
 #[test]

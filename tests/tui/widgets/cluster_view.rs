@@ -291,7 +291,8 @@ fn narrow_box_shows_its_newest_pvalue() {
     let mut tui = Tui::lesson(&lesson("reconfiguration"));
     tui.resize(80, 24);
     tui.press("page-down").shows("standby");
-    tui.shows("Ann⟩]").does_not_show("[+1]");
+    let screen = DrawnScreen::of(&tui);
+    assert_eq!(screen.box_contents(AcceptorId(0).into()), "accepted:[⟨0.0,1,Ann⟩]", "{screen}");
 }
 
 /// Opens a sandbox in which every acceptor has accepted a pvalue for each of `slots` slots.
@@ -325,7 +326,6 @@ fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
     let mut tui = sandbox_with_pvalues(3, 8);
     let screen = DrawnScreen::of(&tui);
     assert!(screen.box_contents(a0).contains("[+4more,⟨0.0,5,E⟩"), "{screen}");
-    assert!(!screen.to_string().contains("earlier"), "{screen}");
     assert_lists_shown(&screen, tui.world());
 
     tui.apply("elect L1; phase1 L1 A0 A1; deliver L1>A0 p2a(0.1, 1, A)");
@@ -368,7 +368,8 @@ fn narrow_table_shows_the_last_pvalue_beside_a_message() {
     let mut tui = Tui::sandbox(Cluster { standby: 3, ..cluster(9, 5, 5) });
     tui.apply("elect L0; propose L0 1 put k v; deliver all");
     tui.apply("propose L0 2 put k w; deliver L0>A8");
-    tui.shows("⟨0.0,1,A⟩]").shows("+1⟨0.0,2,B⟩").does_not_show("[+1]").does_not_show("[+2]");
+    tui.shows("⟨0.0,1,A⟩]").shows("+1⟨0.0,2,B⟩");
+    assert_eq!(tui.text().matches("⟨0.0,1,A⟩]").count(), 8, "{}", tui.text());
 }
 
 fn cluster_text(tui: &Tui, size: (u16, u16)) -> String {

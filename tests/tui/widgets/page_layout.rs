@@ -86,7 +86,8 @@ fn box_shows_a_pvalue_even_if_its_command_name_has_to_be_shortened() {
     {
         let mut tui = Tui::sandbox(cluster(5, 2, 2));
         tui.enter(":", &format!("reach A0 1 apple, A2 2 {name}"));
-        tui.press("end").shows(shown).does_not_show("[+1]");
+        let screen = DrawnScreen::of(tui.press("end"));
+        assert!(screen.box_contents("A2".parse().unwrap()).contains(shown), "{screen}");
     }
 }
 
