@@ -216,5 +216,6 @@ fn down_on_a_slide_names_the_keys_that_turn_the_page() {
 fn starting_over_and_erasing_have_one_name_each() {
     let mut tui = Tui::lesson(&lesson("acceptors"));
     tui.resize(160, 45).enter("j", "16").press("1").shows("[z] start over");
-    tui.press("?").shows("start over").press("esc j").does_not_show("Start over");
+    tui.press("?").shows("start over").press("esc j").shows("Erase work");
+    assert!(!tui.text().to_lowercase().contains("start over"), "{}", tui.text());
 }

@@ -349,9 +349,8 @@ fn open_question_reveals_no_rejection_chosen_command_or_color_of_a_hidden_ballot
                 question.page_spec().keeps_marks || !screen.labels().any(is_marked),
                 "{screen}"
             );
-            let header = screen.text_in(screen.buf.area.rows().next().unwrap());
             assert!(
-                question.page_spec().keeps_marks || !header.contains(": A is chosen"),
+                question.page_spec().keeps_marks || tui.scene().chosen_headline.is_none(),
                 "{screen}"
             );
             for id in tui
@@ -385,7 +384,9 @@ fn large_window_centers_a_slide_and_opens_the_sequence_diagram() {
     assert!(rows <= 30 && text.lines().all(|line| line.chars().count() <= 150), "{text}");
 
     let mut tui = sandbox_after("elect L0; phase1 L0 A0 A1");
-    tui.resize(200, 50).shows("# L0        A0        A1").does_not_show("Costs  Log");
+    tui.resize(200, 50).shows("# L0        A0        A1");
+    // The log grid is above the panel, so the tab bar ends without a Log tab.
+    tui.shows("State  Costs\n");
 }
 
 #[test]
