@@ -246,7 +246,10 @@ pub fn explain_stall(input: &SceneInput<'_>) -> Option<StallExplanation> {
 fn explain_outdated_leader(world: &World) -> Option<StallExplanation> {
     let leader = outdated_leaders(world).next()?.id;
     let is_cut_off_from = |peer| world.is_up(peer) && !world.can_exchange_messages(leader, peer);
-    let remedy = if world.cluster().processes().any(is_cut_off_from) {
+    let remedy = if !world.context().options.bugs.is_empty() {
+        // Give no advice, because a bug may keep the leader from ever being preempted.
+        None
+    } else if world.cluster().processes().any(is_cut_off_from) {
         Some(Remedy::Heal)
     } else {
         Remedy::submit_if_possible(world)
