@@ -195,6 +195,18 @@ fn ending_recommends_no_command_while_the_client_is_down() {
 }
 
 #[test]
+fn ending_recommends_no_command_if_a_bug_may_keep_the_outdated_leader_active() {
+    let mut tui = slide(19, 1);
+    tui.press("c L 1").apply("option bugs +rejection_is_vote").shows("L0 thinks it is active");
+    assert_eq!(recommended_key(&tui), None);
+}
+
+#[test]
+fn first_command_of_slide_22_is_proposed_again_if_it_loses_its_slot() {
+    assert_logs_begin_with(play_to_end(slide(22, 1).press("p L 1")), &["B", "A"]);
+}
+
+#[test]
 fn command_that_loses_its_slot_to_the_first_one_is_proposed_again() {
     for page in [20, 21, 22, 23, 32, 33, 34] {
         let mut tui = slide(page, 1);
@@ -263,7 +275,8 @@ fn duel_does_not_hand_the_leaders_a_command_from_a_cut_off_replica() {
 #[test]
 fn leader_that_joins_the_picture_has_the_fields_of_its_peer() {
     let mut tui = slide(20, 1);
-    let contents = DrawnScreen::of(tui.press("s enter space")).box_contents("L1".parse().unwrap());
+    let contents =
+        DrawnScreen::of(tui.press("s enter space space")).box_contents("L1".parse().unwrap());
     assert!(contents.contains("ballot_num"), "{contents}");
 }
 
