@@ -477,7 +477,9 @@ fn count_wire_ends(buf: &Buffer) -> usize {
         let ends_in_label = |&x: &u16| {
             let on_top = moved(Position::new(x, area.y), UP);
             let is_line = EXITS.iter().any(|(_, lines)| lines.contains(symbol(on_top)));
-            let is_label = !is_line && symbol(on_top) != " ";
+            // The wire may end above the space between two words of the label.
+            let is_between_words = [-1, 1].iter().all(|&dx| symbol(moved(on_top, (dx, 0))) != " ");
+            let is_label = !is_line && (symbol(on_top) != " " || is_between_words);
             is_label && "│┃".contains(symbol(moved(on_top, UP)))
         };
         (area.x..area.right()).filter(ends_in_label).count()
