@@ -190,7 +190,7 @@ fn opening_a_topic_lists_its_questions_and_closes_the_previous_topic() {
 fn entry_plays_to_its_end_and_returns_to_the_page() {
     let mut tui = Tui::pages(r#"Page(title: "My page", say: "Text.")"#);
     let page = tui.text();
-    tui.enter("/", "amnesia").shows("It must not rejoin");
+    tui.enter("/", "amnesia").shows("lost its disk must not rejoin");
     for _ in 0..30 {
         if tui.text().contains("Agreement is violated") {
             break;
