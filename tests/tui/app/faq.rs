@@ -301,6 +301,8 @@ fn common_questions_in_a_students_words_list_their_entry_first() {
         ("why highest ballot", "Why does pmax pick the highest ballot?"),
         ("my leaders keep interrupting each other", "Can leaders preempt each other forever?"),
         ("how many servers can die", "How many failures can Paxos tolerate?"),
+        ("can paxos get stuck?", "Can leaders preempt each other forever?"),
+        ("stuck on this task", "How do I get a hint, or skip a task?"),
         ("my log has a hole", "What if there is a gap in the log?"),
         ("same request executed twice", "Can a command be performed twice?"),
     ];
