@@ -1,8 +1,8 @@
 //! Writes a recorded run as a lesson file.
 //!
 //! A caption is a note that the user attached to a step. Each caption becomes a page. The steps
-//! after the last caption get a page for each [`Milestone`], such as an election or a decision, up
-//! to a limit of `MAX_MILESTONES` pages.
+//! after the last caption get a page for each [`Milestone`], such as an election or a decision. At
+//! most `MAX_MILESTONES` milestones get a page.
 
 use std::collections::BTreeSet;
 

@@ -68,7 +68,7 @@ pub fn render(screens: &[Buffer], arrows: &[Arrow], title: &str, theme: SvgTheme
 }
 
 /// Returns `true` if `text` begins with the header that [`render`] writes, with any size and title.
-/// A drawing into which someone has pasted one of our images has a header of its own.
+/// Returns `false` for a drawing into which someone has pasted one of our images.
 pub fn is_rendered_image(text: &str) -> bool {
     let header = header_without_numbers_and_title(text);
     let blank_images = [DARK, LIGHT].map(|theme| render(&[], &[], "", theme));

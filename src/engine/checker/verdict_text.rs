@@ -121,10 +121,10 @@ impl VerdictWriter<'_> {
     /// `None` if those votes don't prove that.
     ///
     /// If a command is chosen in ballot b, then a phase 2 `quorum` of acceptors has voted in b or
-    /// above, and all votes in b or above are for that command. So nothing is chosen if no ballot
-    /// meets both conditions. For example, let the highest votes of three acceptors be A in 1.0, B
-    /// in 2.1 and A in 3.0. A ballot above 2.1 fails the first condition, and any other ballot
-    /// fails the second.
+    /// above. If quorums intersect, all votes in b or above are also for that command. So nothing
+    /// is chosen if no ballot meets both conditions. For example, let the highest votes of three
+    /// acceptors be A in 1.0, B in 2.1 and A in 3.0. A ballot above 2.1 fails the first condition,
+    /// and any other ballot fails the second.
     fn why_nothing_is_chosen(
         &self,
         wanted: &HighestPValues,

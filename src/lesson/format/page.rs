@@ -61,7 +61,7 @@ pub struct Page {
     #[serde(default)]
     pub lists_pseudocode: bool,
     /// Whether to omit the description and highlighting of the last step, because they would give
-    /// away the answer to a question.
+    /// away the answer to a question. The messages that the step sent may still be highlighted.
     #[serde(default)]
     pub hides_last_step: bool,
     /// Whether to keep the cluster's marks during a question. They are normally hidden, because

@@ -39,8 +39,8 @@ pub struct World {
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) next_workload_index: usize,
-    /// The highest slot that may have a proposal even if it lies beyond the current window. A new
-    /// configuration must take effect after this slot.
+    /// A new configuration must take effect after this slot, because the slot may already have a
+    /// proposal, even beyond the current window.
     ///
     /// Such a proposal can arise in two ways. [`Action::Propose`](super::Action::Propose) can use
     /// any slot. Also, if `WINDOW` shrinks from 5 to 2, a replica may already have proposed for

@@ -38,7 +38,7 @@ impl OverlayHost {
         self.refusal = None;
     }
 
-    /// Opens `overlay` with the `reason` why the current task doesn't allow its move.
+    /// Opens `overlay`, and shows the `reason` why the current task forbids every choice in it.
     ///
     /// The overlay opens anyway, so that it consumes the next key. Otherwise, in a task that
     /// forbids drops, the `2` of `d 2` would deliver message 2.

@@ -29,8 +29,9 @@ use super::lane::{Course, Lane, LaneMessage, TreeId};
 use super::stack::{DotSpot, LabelSpot, Obstacles, Stack, WantedLabel};
 use crate::tui::scene::picture::Stroke;
 
-/// In a lane with at least this many rows, the row next to the hubs has no bus. That keeps the
-/// buses apart from the borders of the boxes, and leaves room for the delivered label.
+/// In a lane with at least this many rows, the usual plan leaves the row next to the hubs free of
+/// buses. That keeps the buses apart from the borders of the boxes, and leaves room for the
+/// delivered label.
 const MIN_ROWS_FOR_GAP_BEFORE_BUSES: u16 = 4;
 
 /// The labels and wires to draw in a lane. Any message in flight that has no label is a dot.
