@@ -473,13 +473,15 @@ fn count_wire_ends(buf: &Buffer) -> usize {
             .filter(|&(x, (y, symbols))| is_end(Position::new(x, y), symbols))
             .count()
     };
+    let is_text =
+        |at| symbol(at) != " " && !EXITS.iter().any(|(_, lines)| lines.contains(symbol(at)));
     let ends_in_labels_on = |area: Rect| {
         let ends_in_label = |&x: &u16| {
             let on_top = moved(Position::new(x, area.y), UP);
-            let is_line = EXITS.iter().any(|(_, lines)| lines.contains(symbol(on_top)));
             // The wire may end above the space between two words of the label.
-            let is_between_words = [-1, 1].iter().all(|&dx| symbol(moved(on_top, (dx, 0))) != " ");
-            let is_label = !is_line && (symbol(on_top) != " " || is_between_words);
+            let is_between_words =
+                symbol(on_top) == " " && [-1, 1].iter().all(|&dx| is_text(moved(on_top, (dx, 0))));
+            let is_label = is_text(on_top) || is_between_words;
             is_label && "│┃".contains(symbol(moved(on_top, UP)))
         };
         (area.x..area.right()).filter(ends_in_label).count()
