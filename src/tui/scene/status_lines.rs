@@ -141,13 +141,6 @@ pub enum Remedy {
     Heal,
 }
 
-impl Remedy {
-    /// Returns [`Self::Submit`] if a client is up.
-    fn submit_if_possible(world: &World) -> Option<Self> {
-        next_client_request(world).map(|_| Self::Submit)
-    }
-}
-
 /// Returns the caption, and the narration of `step`.
 pub(super) fn page_status_lines(
     input: &SceneInput<'_>,
@@ -241,18 +234,16 @@ pub fn explain_stall(input: &SceneInput<'_>) -> Option<StallExplanation> {
     explain_outdated_leader(run.world()).or_else(|| explain_missed_decision(run.world()))
 }
 
-/// If a leader doesn't know that it has been replaced, says how to make it find out. The leader
-/// needs a new command, and working links over which to receive that command and send its p2a.
+/// If a leader doesn't know that it has been replaced, says how to make it find out.
 fn explain_outdated_leader(world: &World) -> Option<StallExplanation> {
     let leader = outdated_leaders(world).next()?.id;
-    let is_cut_off_from = |peer| world.is_up(peer) && !world.can_exchange_messages(leader, peer);
     let remedy = if !world.context().options.bugs.is_empty() {
         // Give no advice, because a bug may keep the leader from ever being preempted.
         None
-    } else if world.cluster().processes().any(is_cut_off_from) {
-        Some(Remedy::Heal)
+    } else if can_be_rejected_after_new_command(world, leader) {
+        Some(Remedy::Submit)
     } else {
-        Remedy::submit_if_possible(world)
+        world.partition().map(|_| Remedy::Heal)
     };
     let reason = format!("{leader} thinks it is active until a p2a is rejected.");
     Some(StallExplanation {
@@ -261,13 +252,31 @@ fn explain_outdated_leader(world: &World) -> Option<StallExplanation> {
     })
 }
 
-/// If a replica lacks a decision that it isn't waiting for, says how to make it catch up.
+/// Returns `true` if the next client's command can reach `leader` through a replica, and the leader
+/// can reach an acceptor that has adopted a higher ballot.
+fn can_be_rejected_after_new_command(world: &World, leader: LeaderId) -> bool {
+    let Some(request) = next_client_request(world) else {
+        return false;
+    };
+    let ballot = world.leader_state(leader).ballot_num;
+    let can_relay = |replica| {
+        world.can_exchange_messages(request.client, replica)
+            && world.can_exchange_messages(replica, leader)
+    };
+    let can_reject = |acceptor| {
+        world.can_exchange_messages(leader, acceptor)
+            && world.promised_ballot(acceptor) > Some(ballot)
+    };
+    world.cluster().replicas().any(can_relay) && world.cluster().acceptors().any(can_reject)
+}
+
+/// If a replica has missed a decision, says how to make it catch up.
 fn explain_missed_decision(world: &World) -> Option<StallExplanation> {
     let Some(replica) = lagging_replica(world) else {
         return Some(StallExplanation::new(missed_decision_note(world)?, Some(Remedy::Heal)));
     };
     let reason = format!("{} hasn't noticed that it missed slot {}.", replica.id, replica.slot_out);
-    Some(StallExplanation::new(reason, Remedy::submit_if_possible(world)))
+    Some(StallExplanation::new(reason, Some(Remedy::Submit)))
 }
 
 fn has_hit_run_size_limit(input: &SceneInput<'_>) -> bool {

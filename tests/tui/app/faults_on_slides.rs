@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::{Itertools, iproduct};
-use paxoscope::engine::narration::ProcessGroup;
+use paxoscope::engine::narration::{ProcessGroup, outdated_leaders};
 use paxoscope::engine::protocol::{Cluster, ProcessId, Slot};
 use paxoscope::engine::sim::Notation;
 use paxoscope::lesson::lesson_frames;
@@ -130,7 +130,7 @@ fn follow_advice(tui: &mut Tui) -> Vec<String> {
     while let Some(key) = recommended_key(play_to_end(tui)) {
         let (ending, step) = (tui.text(), tui.step_number());
         assert!(keys.len() < MAX_PIECES_OF_ADVICE, "{keys:?} didn't help:\n{ending}");
-        tui.shows(&format!("Press {key} to")).shows("Last:");
+        tui.shows(&format!("Press {key} to")).shows(&format!("[{key}]")).shows("Last:");
         let subject = named_processes(tui, |topic| topic == StatusLineTopic::Explanation)[0];
         assert_are_drawn(tui, &[subject]);
 
@@ -158,8 +158,8 @@ fn key_that_an_ending_recommends_moves_the_run_on_after_any_fault_on_any_slide()
             continue;
         }
         recommended.extend(follow_advice(&mut tui));
-        // If the run is still stalled, it needs a repair, and the key bar must offer one.
-        if tui.scene().narration.iter().any(|line| line.topic == StatusLineTopic::Explanation) {
+        // If a leader is still outdated, the run needs a repair, and the key bar must offer one.
+        if outdated_leaders(tui.world()).next().is_some() {
             let ending = tui.text();
             assert!(ending.contains("[h] heal") || ending.contains("[r] restart"), "{ending}");
         }
@@ -191,7 +191,13 @@ fn following_the_advice_after_the_leader_of_slide_19_crashes_leads_to_a_decision
 fn ending_recommends_no_command_while_the_client_is_down() {
     let mut tui = slide(19, 1);
     assert_eq!(recommended_key(tui.press("c L 1")).unwrap(), "s");
-    assert_eq!(recommended_key(tui.apply("crash C0")), None);
+    assert_eq!(recommended_key(tui.apply("crash C0").shows("To go on, restart C0.")), None);
+}
+
+#[test]
+fn ending_recommends_healing_only_if_the_partition_keeps_the_leader_from_being_rejected() {
+    assert_eq!(follow_advice(slide(19, 1).press("c L 1").apply("partition A2")), ["s"]);
+    assert_eq!(follow_advice(slide(28, 1).press("n L 0 enter")), ["h", "s"]);
 }
 
 #[test]

@@ -9,6 +9,7 @@ use crate::engine::sim::{ProgressVerdict, pick_rival};
 use crate::tui::app::input::targeted_commands::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
 use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move};
 use crate::tui::app::session::free_play::FreePlay;
+use crate::tui::scene::{Remedy, explain_stall};
 
 pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
     let mut hints = navigation_hints(play);
@@ -23,7 +24,22 @@ pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
         hints.insert(place, KeyHint::labeled(Move::ClickerNext, "leave"));
     }
     hints.extend(other_hints(play));
+    // If the status line recommends a key, move that key to the front, even ahead of "leave".
+    if let Some(command) = recommended_command(play) {
+        hints.sort_by_key(|hint| hint.command != command);
+    }
     hints
+}
+
+/// Returns the app command that continues a finished experiment, if the status line names one.
+fn recommended_command(play: &FreePlay) -> Option<AppCommand> {
+    if !play.is_finished_experiment() {
+        return None;
+    }
+    Some(match explain_stall(&play.scene_input())?.remedy? {
+        Remedy::Submit => Menu::Submit.into(),
+        Remedy::Heal => AppCommand::Heal,
+    })
 }
 
 /// Returns the keys that move through the run.
