@@ -97,7 +97,15 @@ fn no_fault_on_the_slides_about_proposals_gets_a_command_proposed_twice() {
         tui.enter("j", &slide.to_string()).press(fault);
         tui.repeat(">", 8);
         for leader in tui.world().leaders() {
-            let mut commands = leader.state.proposals.values();
+            // Skip a proposal that has lost its slot, because its command does need another slot.
+            let has_lost = |slot, command| {
+                let mut decided = tui.run_tree().history().decided_commands_in_slot(slot);
+                decided.any(|winner| winner != command)
+            };
+            let proposals = leader.state.proposals.iter();
+            let mut commands = proposals
+                .filter(|&(&slot, &command)| !has_lost(slot, command))
+                .map(|(_, command)| command);
             assert!(itertools::Itertools::all_unique(&mut commands), "slide {slide}, {fault}");
         }
     }
