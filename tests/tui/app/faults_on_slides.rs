@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::{Itertools, iproduct};
-use paxoscope::engine::narration::{ProcessGroup, outdated_leaders};
+use paxoscope::engine::narration::ProcessGroup;
 use paxoscope::engine::protocol::{Cluster, ProcessId, Slot};
 use paxoscope::engine::sim::Notation;
 use paxoscope::lesson::lesson_frames;
@@ -158,9 +158,12 @@ fn key_that_an_ending_recommends_moves_the_run_on_after_any_fault_on_any_slide()
             continue;
         }
         recommended.extend(follow_advice(&mut tui));
-        // If a leader is still outdated, the run needs a repair, and the key bar must offer one.
-        if outdated_leaders(tui.world()).next().is_some() {
-            let ending = tui.text();
+        // If the run is still stalled, the key bar must offer a repair. The exception is a lost
+        // response, which the paper's replica never sends again.
+        let ending = tui.text();
+        let is_stalled =
+            tui.scene().narration.iter().any(|line| line.topic == StatusLineTopic::Explanation);
+        if is_stalled && !ending.contains("responds only once") {
             assert!(ending.contains("[h] heal") || ending.contains("[r] restart"), "{ending}");
         }
         tui.press("q");

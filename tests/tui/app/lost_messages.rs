@@ -90,7 +90,7 @@ fn screen_points_out_a_replica_that_has_unknowingly_missed_a_decision() {
 }
 
 #[test]
-fn no_fault_on_the_slides_about_proposals_gets_a_command_proposed_twice() {
+fn faults_on_the_slides_get_a_command_proposed_again_only_if_it_lost_its_slot() {
     let faults = ["c L 0", "c A 0", "n L 0 enter", "n L 0 A 0 enter"];
     for (slide, fault) in sample_in_debug_build(itertools::iproduct!(30..=36, faults)) {
         let mut tui = Tui::lesson(&lesson("slides"));
