@@ -47,7 +47,8 @@ pub use queries::{
 };
 pub use run_view::{RunView, displayed_messages};
 pub use screens::home_menu_picture;
-pub use status_lines::{Remedy, StallExplanation, StatusLine, StatusLineTopic, explain_stall};
+pub(crate) use status_lines::{Remedy, explain_stall};
+pub use status_lines::{StatusLine, StatusLineTopic};
 use story::Story;
 pub use story::suggested_message;
 pub use votes::vote_grid;

@@ -109,12 +109,12 @@ impl StatusLine {
 }
 
 /// Why a run has stalled, and what the user can do about it.
-pub struct StallExplanation {
+pub(crate) struct StallExplanation {
     /// The text of the status line. If there is a `remedy`, the text names its key.
-    pub text: String,
+    pub(crate) text: String,
     /// What would continue the run. This is `None` if the cluster needs a
     /// [`Repair`](crate::engine::sim::Repair) instead, or if neither remedy applies.
-    pub remedy: Option<Remedy>,
+    pub(crate) remedy: Option<Remedy>,
     /// The leader that `text` says has been replaced, if any.
     pub(crate) outdated_leader: Option<LeaderId>,
 }
@@ -134,7 +134,7 @@ impl StallExplanation {
 
 /// A way to continue a run that has ended while a leader or a replica is still out of date.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Remedy {
+pub(crate) enum Remedy {
     /// Submit a new command, whose messages show the process what it has missed.
     Submit,
     /// Heal the network, so that messages can reach the process.
@@ -216,7 +216,7 @@ fn stall_reason(input: &SceneInput<'_>) -> Option<String> {
 
 /// Returns why the run has stalled, and what would help. Returns `None` if the run hasn't stalled,
 /// or if the screen hides stalls.
-pub fn explain_stall(input: &SceneInput<'_>) -> Option<StallExplanation> {
+pub(crate) fn explain_stall(input: &SceneInput<'_>) -> Option<StallExplanation> {
     let run = input.run;
     if has_hit_run_size_limit(input) {
         return Some(StallExplanation::new(SIZE_LIMIT_ADVICE.to_owned(), None));
