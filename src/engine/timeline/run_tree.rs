@@ -504,8 +504,8 @@ impl RunTree {
     pub fn jump(&mut self, target: TreeNodeId) {
         self.nodes.jump(target);
         let (current, end) = (self.current_node_id(), self.branch_end());
-        // If the user has undone a change such as a crash, the next step continues without it. That
-        // stops applying once they redo the change or move to another branch, so forget it then.
+        // If the user has undone a change such as a crash, the next step continues without it.
+        // Forget the undone change once the user redoes it or moves to another branch.
         self.undone_change.take_if(|&mut node| !self.nodes.is_ahead_of_cursor(node));
         // Suppose that the user turns on timed mode at step 5, and then jumps elsewhere before
         // taking a step. Discard that change, because the recorded steps have their own timing. But

@@ -224,8 +224,8 @@ impl FreePlay {
     }
 
     pub(super) fn why_no_next_step(&self) -> String {
-        // An experiment on a question explains no stalls. It still mentions a replica that is cut
-        // off, because "Nothing is left to do" would be false.
+        // If the experiment was opened from an exercise, `explain_stall` hides stalls. Mention a
+        // cut-off replica anyway, because "Nothing is left to do" would be false.
         explain_stall(&self.scene_input())
             .map(|stall| stall.text)
             .or_else(|| missed_decision_note(self.run().world()))
