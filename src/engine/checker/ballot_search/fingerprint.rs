@@ -24,6 +24,7 @@
 use std::hash::{BuildHasher, Hash, Hasher};
 
 use foldhash::quality::{FixedState, FoldHasher};
+use itertools::Itertools;
 
 use crate::engine::checker::query::Goal;
 use crate::engine::protocol::{
@@ -111,11 +112,12 @@ impl SortedRun {
                     hasher.add_for_acceptors(voters, ("vote", canonical.pvalue(pvalue)));
                 }
             }
-            for (command, _) in history.chosen_commands_in_slot(slot) {
-                hasher.add(("chosen", canonical.slot(slot), canonical.command(command)));
+            let chosen = history.chosen_commands_in_slot(slot).map(|(command, _)| command);
+            for command in canonical.commands(chosen) {
+                hasher.add(("chosen", canonical.slot(slot), command));
             }
-            for command in history.decided_commands_in_slot(slot) {
-                hasher.add(("decided", canonical.slot(slot), canonical.command(command)));
+            for command in canonical.commands(history.decided_commands_in_slot(slot)) {
+                hasher.add(("decided", canonical.slot(slot), command));
             }
         }
     }
@@ -219,6 +221,11 @@ impl<'a> Canonicalizer<'a> {
 
     fn command(&self, command: CommandId) -> Option<CommandName> {
         (Some(command) != self.run.pass_context.chosen_at_start).then_some(command.name())
+    }
+
+    /// Returns `commands` in an order that doesn't depend on when they were created.
+    fn commands(&self, commands: impl Iterator<Item = CommandId>) -> Vec<Option<CommandName>> {
+        commands.map(|command| self.command(command)).sorted().collect()
     }
 
     fn pvalue(&self, pvalue: &PValue) -> impl Hash + Copy + use<> {
