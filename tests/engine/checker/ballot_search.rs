@@ -615,9 +615,9 @@ fn runs_with_the_same_fingerprint_have_the_same_successors() {
 #[test]
 fn random_runs_with_the_same_fingerprint_have_the_same_successors() {
     let mut pairs = 0;
-    // These seeds once exposed bugs. They involve a ballot that only old votes mention, and a
-    // command that gets no vote.
-    let regression_seeds = [6_000_008, 7_000_409, 7_000_124];
+    // These seeds once exposed bugs. They involve a ballot that only old votes mention, a command
+    // that gets no vote, two commands chosen for one slot, and a scout without messages.
+    let regression_seeds = [6_000_008, 7_000_409, 7_000_124, 2_404_000_009, 2_428_000_001];
     for seed in crate::seeds(scaled_case_count(12)).chain(regression_seeds) {
         let rng = &mut Rng::new(seed);
         let case = random_case(seed, 3, rng);

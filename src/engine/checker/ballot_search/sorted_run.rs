@@ -225,7 +225,14 @@ impl SortedRun {
         // A ballot counts even if only a vote mentions it. Given a vote in 2.1, a new election in
         // 2.0 has a different effect than one in 3.0.
         let of_votes = self.ballots_of_usable_pvalues();
+        // A scout or a commander counts even if it has no messages left. It can't act in its turn,
+        // but it is part of the fingerprint until that turn is over.
+        let of_scouts_and_commanders = world.leaders().iter().flat_map(|leader| {
+            let of_commanders = leader.state.commanders.keys().map(|pvalue| pvalue.ballot);
+            leader.state.scouts.keys().copied().chain(of_commanders)
+        });
         of_leaders
+            .chain(of_scouts_and_commanders)
             .chain(of_acceptors)
             .chain(of_votes)
             .chain(of_messages)
