@@ -78,7 +78,7 @@ use std::collections::VecDeque;
 
 use rustc_hash::FxHashMap;
 
-use crate::engine::protocol::{Ballot, MessageKind, Slot, StableField};
+use crate::engine::protocol::{Ballot, MessageKind, ProtocolOptions, Slot, StableField};
 use crate::engine::sim::{Action, ActionKind, Pattern, Predicate, State, World};
 
 use super::query::{Budget, Goal, SearchOutcome};
@@ -266,10 +266,30 @@ impl BallotSearch {
 /// In plain Paxos, sorting loses no run from `start`, so a [`BallotSearch`] can be exhaustive.
 pub fn is_plain_paxos(start: &State) -> bool {
     let options = &start.world.context().options;
+    // List every option, so that a new one causes a compiler error here. Before you ignore a new
+    // option, check that the proofs in this module and in `reason.rs` still hold with it.
+    let ProtocolOptions {
+        garbage_collection,
+        // `has_bug_or_unsafe_storage` checks these two.
+        bugs: _,
+        stable: _,
+        // Sorting loses no run, whatever the values of the rest.
+        on_preempted: _,
+        p2a: _,
+        lower_p2b: _,
+        first_slot: _,
+        window: _,
+        start: _,
+        local: _,
+        duplicate_request: _,
+        phase1_quorum: _,
+        phase2_quorum: _,
+        state_reduction: _,
+    } = options;
     !options.has_bug_or_unsafe_storage()
         && !start.monitor.has_deviated_from_correct_paxos()
         && !start.world.context().has_reconfiguration_request()
-        && !options.garbage_collection
+        && !garbage_collection
         && start.history().sent_count(MessageKind::Progress) == 0
 }
 
