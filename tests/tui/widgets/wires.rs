@@ -273,6 +273,14 @@ fn wires_are_true_in_random_runs_of_other_clusters() {
 }
 
 #[test]
+fn wires_are_true_when_a_client_sends_to_both_sides_of_a_partition() {
+    let mut tui = Tui::sandbox(Cluster::new_colocated(3, 2));
+    tui.size = (119, 55);
+    // At step 17 of this run, C1 has a request in flight on each side of the wall.
+    continue_at_random(tui, 2_408_000_001, |tui| _ = assert_wires_are_true(tui));
+}
+
+#[test]
 fn every_message_has_a_wire_on_the_first_pages_that_a_student_sees() {
     for (id, number, messages) in [("introduction", 1, 2), ("introduction", 2, 3), ("roles", 5, 3)]
     {

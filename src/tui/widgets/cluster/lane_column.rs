@@ -124,6 +124,11 @@ impl LaneColumn {
     pub(super) fn hub(self, layout: &ClusterLayout<'_>, envelope: &Envelope) -> Option<Rect> {
         let other_end = if self.process == envelope.from { envelope.to } else { envelope.from };
         let [own_box, hub] = layout.boxes_across_one_lane(self.process, other_end)?;
+        // A box beyond a partition's wall can't be a hub. Each side's wires are routed separately,
+        // so a wire that crossed the wall could overwrite another.
+        if hub.right() <= self.lane.x || self.lane.right() <= hub.x {
+            return None;
+        }
         // A message has no hub if it waits in the column of some other box. That can happen at a
         // wall, or if the lane's columns line up with a row that has more boxes.
         (own_box.x == self.area.x && own_box.width >= self.area.width).then_some(hub)
