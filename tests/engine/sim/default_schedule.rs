@@ -213,20 +213,22 @@ fn schedule_submits_nothing_without_a_quorum() {
     assert_eq!(steps, [""; 0]);
 }
 
-/// Returns `true` if there is a working path from some client through a replica and a leader to a
+/// Returns `true` if there is a working path from some client through a replica and `leader` to a
 /// majority of the acceptors.
-fn is_available(world: &World) -> bool {
+fn can_serve_a_client(world: &World, leader: LeaderId) -> bool {
     let cluster = world.cluster();
     let linked = |a: ProcessId, b: ProcessId| world.can_exchange_messages(a, b);
-    let mut leaders = cluster.leaders().filter(|&id| reaches_majority(world, id));
-    leaders.any(|leader| {
-        let mut replicas = cluster.replicas().filter(|&id| linked(id.into(), leader.into()));
-        replicas.any(|replica| cluster.clients().any(|id| linked(id.into(), replica.into())))
-    })
+    let mut replicas = cluster.replicas().filter(|&id| linked(id.into(), leader.into()));
+    reaches_majority(world, leader)
+        && replicas.any(|replica| cluster.clients().any(|id| linked(id.into(), replica.into())))
 }
 
-/// Like [`complete_commands`], but restarts any leader that is stuck and still replies to pings. No
-/// other leader would take over from such a leader.
+fn is_available(world: &World) -> bool {
+    world.cluster().leaders().any(|leader| can_serve_a_client(world, leader))
+}
+
+/// Like [`complete_commands`], but restarts the leaders that are stuck and still reply to pings. No
+/// other leader would take over from them.
 fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
     let goal = response_count(run.world()) + count;
     for _ in run.world().cluster().leaders() {
@@ -237,17 +239,21 @@ fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
             return;
         }
         let progress = ProgressVerdict::of(run.state(), None);
-        let (ProgressVerdict::Stuck(NewCommandBlocker::DefersToBlockedLeader(_, leader, _))
-        | ProgressVerdict::AtRisk(NewCommandBlocker::DefersToBlockedLeader(_, leader, _))) =
-            progress
-        else {
-            panic!("{progress:?}")
-        };
-        // A restarted leader ignores pings until it runs an election.
-        let machine = Machine::hosting(leader.into(), run.world().cluster());
-        run.apply(Action::Restart(machine)).unwrap();
+        let blocker = progress.structural_blocker();
+        assert!(
+            matches!(blocker, Some(NewCommandBlocker::DefersToBlockedLeader(..))),
+            "{progress:?}"
+        );
+        // A restarted leader ignores pings until it runs an election. Restart all stuck leaders at
+        // once, because a reply from any of them keeps an idle leader from taking over.
+        for leader in run.world().cluster().leaders() {
+            if run.world().is_up(leader.into()) && !can_serve_a_client(run.world(), leader) {
+                let machine = Machine::hosting(leader.into(), run.world().cluster());
+                run.apply(Action::Restart(machine)).unwrap();
+            }
+        }
     }
-    panic!("still stuck");
+    panic!("still stuck in {:?} after {}", run.setup(), run.action_lines_after_step(0).join("; "));
 }
 
 #[test]
@@ -255,7 +261,9 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
     use ActionKind::{Crash, Drop, Duplicate, Partition, Resend};
     let mut available = 0;
     let rounds = crate::scaled_case_count(60);
-    for seed in crate::seeds(rounds) {
+    // With this seed, two stuck leaders reply to the pings of a third.
+    let regression_seed = 2_415_000_044;
+    for seed in crate::seeds(rounds).chain([regression_seed]) {
         let mut setup = random_setup(seed);
         if seed % 2 == 0 {
             setup.options.duplicate_request = OnDuplicateRequest::Answer;
@@ -279,7 +287,7 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
         }
     }
     assert!(available > rounds / 3, "{available}");
-    crate::assert_default_seeds_cover(available < rounds, available);
+    crate::assert_default_seeds_cover(available <= rounds, available);
 }
 
 #[test]
