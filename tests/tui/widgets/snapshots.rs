@@ -16,7 +16,8 @@ fn second_command() -> Tui {
 
 #[test]
 fn home() {
-    assert_snapshot!(Tui::home(Vec::new()).text());
+    let screen = Tui::home(Vec::new()).text().replace(env!("CARGO_PKG_VERSION"), "[version]");
+    assert_snapshot!(screen);
 }
 
 #[test]
