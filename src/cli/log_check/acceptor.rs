@@ -215,7 +215,13 @@ impl AcceptorRecord {
             .with_offending_span(line.field_span("accepted"))
             .with_evidence(vote.line.field_span("ballot"), label);
         if let Some(command) = chosen.get(slot) {
-            error = error.with_note(NoteKind::Help, self.advice_to_report_as_chosen(slot, command));
+            let advice_to_omit_slots = format!(
+                "if {name} deliberately leaves out old, decided slots, add \"from_slot\" to the \
+                 promise, with the first slot that it covers"
+            );
+            error = error
+                .with_note(NoteKind::Help, self.advice_to_report_as_chosen(slot, command))
+                .with_note(NoteKind::Help, advice_to_omit_slots);
         }
         Err(error)
     }

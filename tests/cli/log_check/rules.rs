@@ -108,6 +108,7 @@ fn learned_entry_that_is_logged_as_a_vote_or_left_out_gets_advice() {
         let advice = r#"log the entry as "chosen": [[1, "B"]]"#;
         let text = outvoted().promise("A0", [1, 0], accepted).assert_breaks(rule);
         assert!(text.contains(advice), "{text}");
+        assert_eq!(text.contains("from_slot"), accepted.is_empty(), "{text}");
         let text = split_vote().promise("A0", [1, 0], accepted).assert_breaks(rule);
         assert!(!text.contains("help:"), "{text}");
     }
