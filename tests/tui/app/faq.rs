@@ -96,6 +96,18 @@ fn question_about_an_open_slot_finds_the_entry_on_minority_votes() {
 }
 
 #[test]
+fn comparison_finds_the_entry_on_its_two_terms() {
+    for (query, title) in [
+        ("ballot vs slot", "How do slots, ballots and pvalues differ?"),
+        ("slot versus ballot", "How do slots, ballots and pvalues differ?"),
+        ("chosen vs decided", "When is a command chosen?"),
+        ("paxos vs raft", "How does Raft differ from Paxos?"),
+    ] {
+        assert_eq!(listed(&search(query))[0], title, "{query}");
+    }
+}
+
+#[test]
 fn only_the_best_few_matches_are_listed() {
     assert_eq!(listed(&search("leader")).len(), 8);
     assert_eq!(listed(&search("Byzantine leader")), ["What if a node lies?"]);
