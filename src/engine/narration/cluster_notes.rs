@@ -1,15 +1,18 @@
 //! Notes on the cluster as a whole: what it is waiting for, a pending reconfiguration, outdated
-//! leaders, a repeated proposal, or a lagging replica. The screen shows them with the narration.
+//! leaders, a repeated proposal, an abandoned command, or a lagging replica. The screen shows them
+//! with the narration.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::phrases::{MAX_LISTED, format_n_more};
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{
-    CommandId, CommanderBranch, Configuration, HandlerBranch, Leader, LeaderId, PValue, Phase,
-    ProcessId, QuorumTally, Replica, Slot,
+    ClientBranch, CommandId, CommanderBranch, Configuration, HandlerBranch, Leader, LeaderBranch,
+    LeaderId, Op, PValue, Phase, ProcessId, QuorumTally, Replica, Slot,
 };
-use crate::engine::sim::{AwaitedReply, Step, WaitCause, WaitForReply, World};
+use crate::engine::sim::{
+    Action, AwaitedReply, ProcessField, State, Step, WaitCause, WaitForReply, World,
+};
 use crate::engine::wording::{format_count, join_with_and};
 
 /// Says what a process is waiting for: `L0 needs 1 more vote for slot 2, but A1 and A2 are down.`
@@ -158,6 +161,56 @@ pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String>
     }
     let name = view.command_name(pvalue.command);
     Some(format!("{name} is chosen, but no replica knows that yet. {leader} proposes it again."))
+}
+
+/// Returns a note if a command was handed straight to a leader, as on some slides, and was never
+/// chosen. No replica knows that command, so none proposes it again. The note is meant for a run
+/// that has no next step.
+pub(crate) fn abandoned_command_note<'a>(
+    view: &ViewOptions,
+    state: &State,
+    steps_newest_first: impl Iterator<Item = &'a Step>,
+) -> Option<String> {
+    let (context, history) = (state.world.context(), state.history());
+    // Say nothing about an incorrect protocol, in which a replica might not retry either.
+    if context.options.has_bug_or_unsafe_storage() {
+        return None;
+    }
+    let steps: Vec<&Step> = steps_newest_first.collect();
+    let branches = steps.iter().flat_map(|step| step.handler_branches());
+    let requested = branches.filter_map(|branch| match branch {
+        HandlerBranch::Client(ClientBranch::Request { command }) => Some(*command),
+        _ => None,
+    });
+    let chosen = history.used_slots().flat_map(|slot| history.chosen_commands_in_slot(slot));
+    let requested_or_chosen: BTreeSet<_> =
+        requested.chain(chosen.map(|(command, _)| command)).collect();
+    // Mention only a command that the user could see, in a leader's box or in a p2a.
+    let was_visible = |&(leader, slot, command): &(LeaderId, Slot, CommandId)| {
+        view.shows_field(leader.into(), ProcessField::Proposals)
+            || history.proposals_in_slot(slot).any(|pvalue| pvalue.command == command)
+    };
+    // Don't mention a no-op, which a leader proposes on its own behalf to fill a gap.
+    let is_noop = |id| context.command(id).is_some_and(|command| command.op == Op::Noop);
+    let is_abandoned = |command| !requested_or_chosen.contains(&command) && !is_noop(command);
+    let mut proposals = steps.into_iter().filter_map(stored_direct_proposal).filter(was_visible);
+    let (leader, _, command) = proposals.find(|&(.., command)| is_abandoned(command))?;
+    let name = view.command_name(command);
+    Some(format!("A replica would retry {name}, but this run handed it straight to {leader}."))
+}
+
+/// If `step` hands a command straight to a leader, returns the leader and the proposal that it
+/// stores. Returns `None` if the leader ignores the command.
+fn stored_direct_proposal(step: &Step) -> Option<(LeaderId, Slot, CommandId)> {
+    let Action::Propose(proposal) = &step.action else {
+        return None;
+    };
+    step.handler_branches().find_map(|branch| match *branch {
+        HandlerBranch::Leader(LeaderBranch::ProposeNew { slot, command }) => {
+            Some((proposal.leader, slot, command))
+        }
+        _ => None,
+    })
 }
 
 /// Returns a note if a running replica lacks a decision and is cut off from the current leader. The

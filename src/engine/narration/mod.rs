@@ -50,7 +50,8 @@ pub use phrases::NARRATION_WIDTH;
 pub use progress::{timed_stall_reason, untimed_stall_reason};
 
 pub(crate) use cluster_notes::{
-    lagging_replica, lagging_replica_note, missed_decision_note, reproposal_note,
+    abandoned_command_note, lagging_replica, lagging_replica_note, missed_decision_note,
+    reproposal_note,
 };
 pub(crate) use environment::summarize_option_change;
 pub(crate) use progress::{progress_wordings, repair_advice};

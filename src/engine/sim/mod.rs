@@ -69,5 +69,7 @@ pub(crate) use fields::recent_process_fields;
 pub(crate) use invariants::{violates_agreement, violates_agreement_in};
 pub(crate) use predicate::message_tokens;
 pub(crate) use preemption::{in_order_to_ask, pick_rival};
-pub(crate) use when_idle::{action_when_nothing_is_deliverable, election_step_if_leaderless};
+pub(crate) use when_idle::{
+    SkippedTimeout, action_when_nothing_is_deliverable, election_step_if_leaderless,
+};
 pub(crate) use world::MAX_ROUND;

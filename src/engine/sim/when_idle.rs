@@ -6,10 +6,15 @@
 //! would have to press keys for each such retry. So here a timer fires only if it can end a
 //! [`WaitForReply`] or replace a missing leader. Nothing here restarts a machine or heals the
 //! network.
+//!
+//! A real leader times out even if its rival is still running. [`SkippedTimeout`] detects that
+//! difference, so that the screen can point it out.
 
 use super::diagnosis::root_waits_of_client;
-use super::{Action, AwaitedReply, ClientRequest, WaitCause, WaitForReply, World};
-use crate::engine::protocol::{ClientId, Leader, LeaderId, OnLowerP2b, P2aRule, PValue, Phase};
+use super::{Action, AwaitedReply, ClientRequest, Envelope, WaitCause, WaitForReply, World};
+use crate::engine::protocol::{
+    ClientId, Leader, LeaderId, Message, OnLowerP2b, P2aRule, PValue, Phase,
+};
 
 /// Returns the action that keeps the cluster going, assuming that no message is deliverable.
 ///
@@ -118,19 +123,81 @@ fn resend_of_missed_p1a(world: &World) -> Option<Action> {
 /// Returns the leader that should start an election. Returns `None` if some leader is already
 /// active or in phase 1, and can reach a quorum. It doesn't matter whether any command is waiting.
 fn next_candidate(world: &World) -> Option<LeaderId> {
-    let configuration = world.current_configuration();
-    let reaching_quorum: Vec<LeaderId> = world
-        .cluster()
-        .leaders()
-        .filter(|&leader| world.can_reach_quorum_of(leader, configuration, Phase::One))
-        .collect();
-    let has_leader = world.current_leader_among(reaching_quorum.iter().copied()).is_some();
-    if has_leader {
+    if world.current_leader_among(leaders_reaching_quorum(world)).is_some() {
         return None;
     }
-    reaching_quorum
-        .into_iter()
+    leaders_reaching_quorum(world)
         .find(|&leader| world.monitored_leader_that_replies(leader).is_none())
+}
+
+/// Returns the leaders that can reach enough acceptors to win an election.
+fn leaders_reaching_quorum(world: &World) -> impl Iterator<Item = LeaderId> {
+    let configuration = world.current_configuration();
+    let leaders = world.cluster().leaders();
+    leaders.filter(move |&leader| world.can_reach_quorum_of(leader, configuration, Phase::One))
+}
+
+/// A timeout that would fire in timed mode, but that [`next_candidate`] skips because the cluster
+/// already has a leader. Without that rule, two leaders that can't hear each other could take turns
+/// forever.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct SkippedTimeout {
+    /// The passive leader that would time out.
+    pub(crate) leader: LeaderId,
+    /// A leader that it monitors, and from which it gets no reply.
+    pub(crate) rival: LeaderId,
+    /// Whether `leader` can reach enough acceptors to win an election.
+    pub(crate) can_reach_quorum: bool,
+}
+
+impl SkippedTimeout {
+    /// Returns a skipped timeout, if there is one. Prefers a leader that can reach a quorum.
+    pub(crate) fn find(world: &World) -> Option<Self> {
+        let in_charge = world.current_leader_among(leaders_reaching_quorum(world))?;
+        let running = world.leaders().iter().filter(|process| process.up);
+        running
+            .map(|process| &*process.state)
+            .filter(|leader| would_time_out(world, leader))
+            .map(|leader| Self {
+                leader: leader.id,
+                rival: leader.preempted_by.map_or(in_charge.id, |ballot| ballot.leader),
+                can_reach_quorum: leaders_reaching_quorum(world).any(|id| id == leader.id),
+            })
+            .min_by_key(|timeout| !timeout.can_reach_quorum)
+    }
+}
+
+/// Returns `true` if `leader` is passive and gets no reply to its pings. Returns `false` if that
+/// may change before its timer fires.
+fn would_time_out(world: &World, leader: &Leader) -> bool {
+    if leader.active
+        || leader.is_scouting()
+        || world.monitored_leader_that_replies(leader.id).is_some()
+    {
+        return false;
+    }
+    // A pong restarts the timer. An `adopted` or a `preempted` may change whom its receiver pings,
+    // and whether that receiver replies to pings.
+    let may_affect_timer = |envelope: &Envelope| match envelope.message {
+        Message::Pong { .. } => envelope.to == leader.id.into(),
+        Message::Adopted { .. } | Message::Preempted { .. } => true,
+        _ => false,
+    };
+    !may_find_rival_that_replies(world, leader)
+        && !world.deliverable_messages().any(may_affect_timer)
+}
+
+/// Returns `true` if a rejection may still make `leader` ping another rival, which would reply.
+/// Only a scout or a commander that is still running can receive such a rejection.
+fn may_find_rival_that_replies(world: &World, leader: &Leader) -> bool {
+    if leader.scouts.is_empty() && leader.commanders.is_empty() {
+        return false;
+    }
+    let mut others = world.cluster().leaders().filter(|&other| other != leader.id);
+    others.any(|other| {
+        world.can_exchange_messages(leader.id, other)
+            && Some(world.leader_state(other).ballot_num) > leader.preempted_by
+    })
 }
 
 /// Returns `true` if `client` is ready for a new command. A client submits one command at a time.

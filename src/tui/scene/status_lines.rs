@@ -7,19 +7,19 @@
 //! ```
 
 use StatusLineTopic::{Caption, Chosen, Explanation, Last, Next, Note, Violation};
-use itertools::chain;
+use itertools::{Itertools, chain};
 
 use super::disclosure::Disclosure;
 use super::input::{SceneInput, ScreenKind};
 use super::run_view::RunView;
 use crate::engine::narration::{
-    HideableConcept, StepNarration, describe_upcoming_action, lagging_replica,
-    lagging_replica_note, loss_note, missed_decision_note, outdated_leaders,
+    HideableConcept, StepNarration, abandoned_command_note, describe_upcoming_action,
+    lagging_replica, lagging_replica_note, loss_note, missed_decision_note, outdated_leaders,
     pending_configuration_note, preview_action_narration, repair_advice, reproposal_note,
     takeover_note, timed_stall_reason, untimed_stall_reason,
 };
 use crate::engine::protocol::{CommandId, LeaderId};
-use crate::engine::sim::{Action, Step, World, next_client_request};
+use crate::engine::sim::{Action, ActionKind, SkippedTimeout, Step, World, next_client_request};
 
 const FIRST_STEP_ADVICE: &str =
     "The cluster has just started. Press <kbd>Space</kbd> to take a step.";
@@ -113,32 +113,41 @@ pub(crate) struct StallExplanation {
     /// The text of the status line. If there is a `remedy`, the text names its key.
     pub(crate) text: String,
     /// What would continue the run. This is `None` if the cluster needs a
-    /// [`Repair`](crate::engine::sim::Repair) instead, or if neither remedy applies.
+    /// [`Repair`](crate::engine::sim::Repair) instead, or if no remedy applies.
     pub(crate) remedy: Option<Remedy>,
-    /// The leader that `text` says has been replaced, if any.
-    pub(crate) outdated_leader: Option<LeaderId>,
+    /// The leader that `text` is about, if it has been replaced or would time out.
+    pub(crate) subject: Option<LeaderId>,
 }
 
 impl StallExplanation {
     /// Appends the advice for `remedy` to `reason`. Together they should fit on one row of an
     /// 80-column screen, because a second row would displace the "Last:" line.
     fn new(reason: String, remedy: Option<Remedy>) -> Self {
-        let advice = match remedy {
-            Some(Remedy::Submit) => " Press <kbd>s</kbd> to submit a command.",
-            Some(Remedy::Heal) => " Press <kbd>h</kbd> to heal the network.",
-            None => "",
-        };
-        Self { text: reason + advice, remedy, outdated_leader: None }
+        let text = chain([reason], remedy.map(Remedy::advice)).join(" ");
+        Self { text, remedy, subject: None }
     }
 }
 
-/// A way to continue a run that has ended while a leader or a replica is still out of date.
+/// A way to continue a run that has ended while a leader or a replica is still out of date, or
+/// while a leader is waiting for a timeout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Remedy {
     /// Submit a new command, whose messages show the process what it has missed.
     Submit,
     /// Heal the network, so that messages can reach the process.
     Heal,
+    /// Start the election that this leader would start after its timeout.
+    Elect(LeaderId),
+}
+
+impl Remedy {
+    fn advice(self) -> String {
+        match self {
+            Self::Submit => "Press <kbd>s</kbd> to submit a command.".to_owned(),
+            Self::Heal => "Press <kbd>h</kbd> to heal the network.".to_owned(),
+            Self::Elect(leader) => format!("Press <kbd>e</kbd> to elect {leader}."),
+        }
+    }
 }
 
 /// Returns the caption, and the narration of `step`.
@@ -225,13 +234,44 @@ pub(crate) fn explain_stall(input: &SceneInput<'_>) -> Option<StallExplanation> 
         return None;
     }
     if let Some(reason) = stall_reason(input) {
-        let sentences: Vec<_> = chain([reason], repair_advice(run.state(), run.clock())).collect();
-        return Some(StallExplanation::new(sentences.join(" "), None));
+        let timeout = skipped_timeout(input).map(describe_skipped_timeout);
+        let repair = repair_advice(run.state(), run.clock());
+        return Some(StallExplanation::new(chain!([reason], timeout, repair).join(" "), None));
     }
     if input.next_action.is_some() {
         return None;
     }
-    explain_outdated_leader(run.world()).or_else(|| explain_missed_decision(run.world()))
+    explain_skipped_timeout(input)
+        .or_else(|| explain_outdated_leader(run.world()))
+        .or_else(|| explain_missed_decision(run.world()))
+}
+
+/// Returns a timeout that stepping skips. Returns `None` in timed mode, which skips none.
+fn skipped_timeout(input: &SceneInput<'_>) -> Option<SkippedTimeout> {
+    if input.run.clock().is_some() {
+        return None;
+    }
+    SkippedTimeout::find(input.run.world())
+}
+
+fn describe_skipped_timeout(timeout: SkippedTimeout) -> String {
+    let SkippedTimeout { leader, rival, can_reach_quorum } = timeout;
+    if can_reach_quorum {
+        format!("{leader} gets no reply from {rival}, but stepping skips its timeout.")
+    } else {
+        format!("Stepping skips {leader}'s timeout, since {leader} can't win.")
+    }
+}
+
+/// If the run has ended although a leader would time out, says how to go on.
+fn explain_skipped_timeout(input: &SceneInput<'_>) -> Option<StallExplanation> {
+    let timeout = skipped_timeout(input)?;
+    let remedy =
+        if timeout.can_reach_quorum { Remedy::Elect(timeout.leader) } else { Remedy::Heal };
+    Some(StallExplanation {
+        subject: Some(timeout.leader),
+        ..StallExplanation::new(describe_skipped_timeout(timeout), Some(remedy))
+    })
 }
 
 /// If a leader doesn't know that it has been replaced, says how to make it find out.
@@ -246,10 +286,7 @@ fn explain_outdated_leader(world: &World) -> Option<StallExplanation> {
         world.partition().map(|_| Remedy::Heal)
     };
     let reason = format!("{leader} thinks it is active until a p2a is rejected.");
-    Some(StallExplanation {
-        outdated_leader: Some(leader),
-        ..StallExplanation::new(reason, remedy)
-    })
+    Some(StallExplanation { subject: Some(leader), ..StallExplanation::new(reason, remedy) })
 }
 
 /// Returns `true` if the next client's command can reach `leader` through a replica, and the leader
@@ -289,6 +326,45 @@ fn most_important_note(input: &SceneInput<'_>) -> Option<String> {
     note_on_last_step(input)
         .or_else(|| pending_configuration_note(view, world))
         .or_else(|| lagging_replica_note(world))
+        .or_else(|| skipped_timeout_note(input))
+        .or_else(|| explain_abandoned_command(input))
+}
+
+/// Says that a leader would time out, in a run that still has a next step. Unlike an ending, the
+/// note doesn't say that stepping skips the timeout, because a later command may still need it.
+///
+/// The note appears when the leader stops getting replies, and again whenever no message is
+/// deliverable. A permanent note would displace the "Next:" line.
+fn skipped_timeout_note(input: &SceneInput<'_>) -> Option<String> {
+    use ActionKind::{Elect, Ping, Timeout};
+    let is_election_next = matches!(input.next_action?.kind(), Ping | Timeout | Elect);
+    if is_election_next || !Disclosure::of(input).shows_progress {
+        return None;
+    }
+    let timeout = skipped_timeout(input)?;
+    let SkippedTimeout { leader, rival, can_reach_quorum } = timeout;
+    let last_step = input.run.get_or_replay().last_step()?;
+    let is_new = SkippedTimeout::find(&last_step.before.world) != Some(timeout);
+    let is_idle = input.run.world().deliverable_messages().next().is_none();
+    if !(is_new || is_idle) || !input.view.shows_process(leader.into()) {
+        return None;
+    }
+    Some(if can_reach_quorum {
+        let advice = Remedy::Elect(leader).advice();
+        format!("{leader} gets no reply from {rival}, so it would time out. {advice}")
+    } else {
+        format!("{leader} would time out and start an election, but it can't reach a quorum.")
+    })
+}
+
+/// If the run has ended without choosing a command that bypassed the replicas, says why nobody
+/// proposes that command again. Returns `None` if the screen hides stalls.
+pub(crate) fn explain_abandoned_command(input: &SceneInput<'_>) -> Option<String> {
+    if input.next_action.is_some() || !Disclosure::of(input).shows_progress {
+        return None;
+    }
+    let steps = input.run.get_or_replay().past_steps_newest_first().map(|(_, step)| step);
+    abandoned_command_note(input.view, input.run.state(), steps)
 }
 
 fn note_on_last_step(input: &SceneInput<'_>) -> Option<String> {

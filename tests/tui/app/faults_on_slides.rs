@@ -139,6 +139,11 @@ fn follow_advice(tui: &mut Tui) -> Vec<String> {
             tui.press("enter");
         }
         assert!(!tui.app.was_last_input_refused() && tui.step_number() > step, "{ending}");
+        // Heal the network after an election. Two leaders that can't hear each other would rightly
+        // keep taking turns, so the advice would never run out.
+        if key == "e" && tui.world().partition().is_some() {
+            play_to_end(tui).press("h");
+        }
         keys.push(key);
     }
     keys
@@ -168,7 +173,7 @@ fn key_that_an_ending_recommends_moves_the_run_on_after_any_fault_on_any_slide()
         }
         tui.press("q");
     }
-    assert_eq!(Vec::from_iter(recommended), ["h", "s"]);
+    assert_eq!(Vec::from_iter(recommended), ["e", "h", "s"]);
 }
 
 /// Asserts that every replica's row in the log grid begins with `commands`.

@@ -25,6 +25,7 @@ mod rival_commands;
 mod safety_and_progress;
 mod sandbox;
 mod saved_runs;
+mod simplifications;
 mod slides;
 mod suggested_steps;
 mod tasks;

@@ -18,7 +18,8 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{
     Action, BackOff, ClientRequest, CommandArgument, DirectProposal, Envelope, Machine,
-    OptionChange, Partition, ProcessRef, State, World, in_order_to_ask, next_client_request,
+    OptionChange, Partition, ProcessRef, SkippedTimeout, State, World, in_order_to_ask,
+    next_client_request,
 };
 use crate::engine::timeline::RunTree;
 use crate::tui::app::plan::Plan;
@@ -272,6 +273,13 @@ impl TargetedCommand {
             let needs_no_election = *self == ELECT && rank.is_some();
             (needs_no_election, Reverse(rank), is_client(node), leader_on(node).is_err())
         });
+        // Put a leader that would time out first, because the status line says to elect it.
+        if *self == ELECT
+            && let Some(SkippedTimeout { leader, can_reach_quorum: true, .. }) =
+                SkippedTimeout::find(world)
+        {
+            nodes.sort_by_key(|node| !node.hosts(leader.into()));
+        }
         nodes
     }
 }

@@ -39,6 +39,7 @@ fn recommended_command(play: &FreePlay) -> Option<AppCommand> {
     Some(match explain_stall(&play.scene_input())?.remedy? {
         Remedy::Submit => Menu::Submit.into(),
         Remedy::Heal => AppCommand::Heal,
+        Remedy::Elect(_) => Menu::Target(&ELECT).into(),
     })
 }
 

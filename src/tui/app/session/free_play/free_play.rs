@@ -15,8 +15,8 @@ use crate::engine::timeline::{RunTree, TreeNodeId};
 use crate::tui::app::input::InputError;
 use crate::tui::app::plan::Plan;
 use crate::tui::scene::{
-    MainContent, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_stall,
-    main_content, reports_new_violation,
+    MainContent, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_abandoned_command,
+    explain_stall, main_content, reports_new_violation,
 };
 
 /// The time between two steps of autoplay at normal speed, outside timed mode.
@@ -229,6 +229,7 @@ impl FreePlay {
         explain_stall(&self.scene_input())
             .map(|stall| stall.text)
             .or_else(|| missed_decision_note(self.run().world()))
+            .or_else(|| explain_abandoned_command(&self.scene_input()))
             .unwrap_or_else(|| "Nothing is left to do.".to_owned())
     }
 
@@ -357,8 +358,8 @@ impl FreePlay {
     }
 
     /// Reveals the processes and fields involved in the `taken` steps and in the next step. If
-    /// there is no next step, reveals any outdated leader that the status line talks about. Also
-    /// restarts autoplay's wait.
+    /// there is no next step, reveals the leader that the status line is about. Also restarts
+    /// autoplay's wait.
     fn after_run_change<'a>(&mut self, taken: impl IntoIterator<Item = &'a Action>) {
         let cluster = self.run().world().cluster();
         for action in taken {
@@ -367,7 +368,7 @@ impl FreePlay {
         if let Some(action) = self.stepper.next_action() {
             self.visibility.reveal_upcoming_step(action, cluster);
         } else if let Some(stall) = explain_stall(&self.scene_input())
-            && let Some(leader) = stall.outdated_leader
+            && let Some(leader) = stall.subject
         {
             self.visibility.reveal_process(leader.into());
         }

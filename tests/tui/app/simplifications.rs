@@ -1,0 +1,194 @@
+//! What the screen says where stepping simplifies Paxos: it skips some timeouts, and nobody retries
+//! a command that was handed straight to a leader.
+
+use std::collections::BTreeMap;
+
+use itertools::iproduct;
+use paxoscope::engine::narration::ViewOptions;
+use paxoscope::engine::protocol::{Bug, Cluster, LeaderId, LocalDelivery, ProcessId};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{
+    Action, ActionKind, CommandSubmissionMode, Machine, Partition, Setup, Simulation, State,
+    TimingSettings,
+};
+use paxoscope::engine::timeline::{RunTree, suggested_action};
+use paxoscope::tui::scene::{Scene, SceneInput};
+
+use crate::common::random_run::Schedule;
+use crate::common::screen::Tui;
+use crate::tui::fixtures::{cluster, sandbox_after, slide};
+use crate::{assert_default_seeds_cover, scaled_case_count, seeds};
+
+const RETRY_NOTE: &str = "A replica would retry B";
+
+fn step_to_end(tui: &mut Tui) -> &mut Tui {
+    tui.press_until("space", 100, |tui| tui.scene().next_action.is_none())
+}
+
+#[test]
+fn following_the_advice_after_cutting_the_link_on_slide_29_leads_to_a_takeover() {
+    let mut tui = slide(29, 5);
+    tui.press("x enter").shows("L1 gets no reply from L0, so it would time out.");
+    tui.press("> >").shows("stepping skips its timeout. Press e to elect L1.").shows("Last:");
+    assert_eq!(tui.app.key_hints()[0].label, "elect");
+    assert!(tui.press("e enter >").is_active(1));
+}
+
+#[test]
+fn sandbox_repeats_the_note_on_a_timeout_only_when_no_message_is_deliverable() {
+    let mut tui = sandbox_after("elect L0; deliver all; put k v; partition L0 | L1");
+    tui.shows("would time out");
+    for _ in 0..40 {
+        let is_idle = tui.press("space").world().deliverable_messages().next().is_none();
+        assert_eq!(tui.text().contains("would time out"), is_idle, "{}", tui.text());
+    }
+}
+
+#[test]
+fn timeout_that_is_going_to_fire_gets_no_note() {
+    sandbox_after("elect L0; deliver all; put k v; crash L0").does_not_show("would time out");
+    let mut timed = sandbox_after("elect L0; deliver all");
+    timed.press("t").apply("partition L0 | L1").resize(120, 50).does_not_show("would time out");
+}
+
+#[test]
+fn note_names_a_leader_that_can_win_and_enter_elects_it() {
+    for partition in ["L0 | L2", "L1 | L0 A0 A1 A2, L2 | L0"] {
+        let mut tui = Tui::sandbox(cluster(3, 3, 2));
+        tui.apply(&format!("elect L0; deliver all; partition {partition}"));
+        assert!(tui.shows("Press e to elect L2.").press("e enter >").is_active(2));
+    }
+}
+
+#[test]
+fn neither_simplification_is_mentioned_during_an_exercise() {
+    let question = r#"Question(ask: "What happens?", right: (text: "This", why: "."),
+        wrong: [(text: "That", why: ".")])"#;
+    let task = r#"Task(goal: BallotNum("A2", "0.1"), allow: [partition, crash, elect, deliver],
+        hints: ["Elect L1."], solution: ["elect L1", "deliver L1>A2"])"#;
+    let kinds = [(r#"Demo(actions: ["wait"])"#, false), (question, true), (task, true)];
+    let faults = [("partition L0 | L1", "gets no reply"), ("crash A0", RETRY_NOTE)];
+    for ((kind, is_exercise), (fault, sentence)) in iproduct!(kinds, faults) {
+        let mut tui = Tui::pages(&format!(
+            r#"Page(title: "T", say: "Text.", kind: {kind},
+                setup: ["elect L0; propose L0 1 A; propose L1 1 B; deliver all"])"#
+        ));
+        let text = tui.resize(120, 50).apply(fault).press("H").text();
+        assert_eq!(text.contains(sentence), !is_exercise, "{text}");
+    }
+}
+
+#[test]
+fn ending_says_why_nobody_proposes_a_command_again() {
+    let mut tui = slide(38, 1);
+    step_to_end(tui.press("c L 0")).shows(RETRY_NOTE).shows("Last:");
+    tui.press(">").shows(RETRY_NOTE).shows("Last:");
+}
+
+#[test]
+fn ending_does_not_mention_a_retry_with_a_bug_or_for_a_chosen_command_or_a_noop() {
+    for actions in ["option bugs +no_repropose", "propose L0 2 B; propose L1 2 noop"] {
+        step_to_end(slide(38, 1).apply(actions)).press(">").does_not_show("would retry");
+    }
+}
+
+/// What a sentence on screen says about a leader that would time out.
+#[derive(Debug)]
+struct TimeoutClaim {
+    leader: LeaderId,
+    can_win: bool,
+}
+
+/// Returns the claim in the status lines of `run`, if Space would take `next_action`.
+fn timeout_claim(run: &RunTree, next_action: Option<&Action>) -> Option<TimeoutClaim> {
+    let view = ViewOptions::default();
+    let lines = Scene::of(&SceneInput { next_action, ..SceneInput::new(run, &view) }).narration;
+    let mut sentences = lines.iter().flat_map(|line| line.text.split(". "));
+    let sentence =
+        sentences.find(|text| text.contains("would time out") || text.contains("tepping skips"))?;
+    let first_name = sentence.split([' ', '\'']).find_map(|word| word.parse().ok());
+    let Some(ProcessId::Leader(leader)) = first_name else { panic!("{sentence}") };
+    Some(TimeoutClaim { leader, can_win: !sentence.contains("can't") })
+}
+
+/// Returns `true` if `leader` times out soon after `state` is continued in timed mode.
+fn times_out_in_timed_mode(state: &State, leader: LeaderId) -> bool {
+    let settings = TimingSettings::default();
+    let deadline = settings.timeout * 3;
+    let mut simulation = Simulation::new(state.clone(), settings).unwrap();
+    while let Some((time, action)) = simulation.clock().next_action(&simulation.state().world)
+        && time <= deadline
+    {
+        if action == Action::Timeout(leader) {
+            return true;
+        }
+        simulation.apply_at(time, &action).unwrap();
+    }
+    false
+}
+
+/// Returns `true` if `leader` wins an election with a ballot above all others.
+fn can_win_election(run: &RunTree, leader: LeaderId) -> bool {
+    let mut run = run.clone();
+    run.apply_line(&format!("elect {leader} 500")).unwrap();
+    if run.world().deliverable_messages().next().is_some() {
+        run.apply_line("deliver all").unwrap();
+    }
+    run.world().leader(leader).unwrap().state.active
+}
+
+fn random_setup(rng: &mut Rng) -> Setup {
+    let clusters =
+        [cluster(3, 2, 2), cluster(3, 3, 2), cluster(5, 4, 2), Cluster::new_colocated(3, 1)];
+    let mut setup = Setup { cluster: *rng.pick(&clusters).unwrap(), ..Setup::default() };
+    match rng.next_below(4) {
+        0 => setup.options.local = LocalDelivery::Stepped,
+        1 => setup.options.bugs.extend(rng.pick(Bug::ALL)),
+        _ => {}
+    }
+    setup
+}
+
+/// Returns an action that cuts about one link in six, each in one direction.
+fn random_link_cuts(cluster: Cluster, rng: &mut Rng) -> Option<Action> {
+    let machines: Vec<_> = Machine::all(cluster).collect();
+    iproduct!(&machines, &machines)
+        .filter(|(from, to)| from != to && rng.next_below(6) == 0)
+        .filter_map(|(&from, &to)| Partition::one_way(&[from].into(), &[to].into()))
+        .reduce(|cuts, cut| cuts.union(&cut))
+        .map(Action::Partition)
+}
+
+#[test]
+fn leader_that_is_said_to_time_out_does_so_in_timed_mode_after_random_faults() {
+    use ActionKind::{Crash, Drop, Partition, Ping};
+    let mut counts = BTreeMap::new();
+    for seed in seeds(scaled_case_count(100)) {
+        let rng = &mut Rng::new(seed);
+        let setup = random_setup(rng);
+        let mut run = RunTree::new(setup.clone()).unwrap();
+        // A schedule also restarts machines, starts elections and heals the network.
+        let mut schedule = Schedule::new(seed, [Crash, Drop, Partition, Ping]);
+        for _ in 0..200 {
+            let next_action = suggested_action(&run, CommandSubmissionMode::Manual);
+            if let Some(claim) = timeout_claim(&run, next_action.as_ref()) {
+                let actions = run.action_lines_after_step(0).join("; ");
+                let case = format!("seed {seed}: {claim:?} in {setup:?} after {actions}");
+                assert!(times_out_in_timed_mode(run.state(), claim.leader), "{case}");
+                // A bug may keep a leader from winning even though it can reach a quorum.
+                if setup.options.bugs.is_empty() || !claim.can_win {
+                    assert_eq!(can_win_election(&run, claim.leader), claim.can_win, "{case}");
+                }
+                *counts.entry((claim.can_win, next_action.is_some())).or_insert(0) += 1;
+            }
+            let action = match rng.next_below(30) {
+                0 => random_link_cuts(setup.cluster, rng),
+                1..15 => None,
+                _ => next_action,
+            };
+            run.apply(action.or_else(|| schedule.next(run.world())).unwrap()).unwrap();
+        }
+    }
+    println!("{counts:?}");
+    assert_default_seeds_cover(counts.len() == 4, &counts);
+}
