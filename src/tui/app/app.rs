@@ -882,7 +882,8 @@ impl App {
 
     /// Returns the status lines below the cluster of `scene`, in order.
     pub fn status_lines(&self, scene: Option<&Scene<'_>>) -> Vec<StatusLine> {
-        let explanation = self.overlays.explanation_lines(self.input_device, scene);
+        let explanation =
+            self.overlays.explanation_lines(self.input_device, self.settings.is_in_browser, scene);
         let explanation_line = |text: &String| {
             StatusLine::new(StatusLineTopic::Explanation, self.with_key_names(text))
         };

@@ -413,6 +413,14 @@ fn only_hint_beside_an_input_field_is_not_cut_off() {
 }
 
 #[test]
+fn refused_prompt_shows_only_the_refusal_and_consumes_the_next_key() {
+    let mut tui = race(DELIVER_ONLY);
+    let step = tui.step_number();
+    tui.press("e").shows("finish it first").does_not_show("Type its name");
+    assert_eq!(tui.press("1").step_number(), step);
+}
+
+#[test]
 fn advice_on_a_refused_fault_leads_to_an_experiment() {
     let mut tui = race(DELIVER_ONLY);
     tui.press("c A 0").shows("To experiment, finish it first.");

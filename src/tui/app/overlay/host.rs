@@ -53,22 +53,20 @@ impl OverlayHost {
     }
 
     /// Returns the [explanation](Overlay::explanation_lines) of the open overlay, if any. If the
-    /// task forbids the overlay's move, returns the refusal instead. A target prompt still shows
-    /// its question above the refusal.
+    /// task forbids the overlay's move, returns the refusal instead.
     pub(crate) fn explanation_lines(
         &self,
         device: InputDevice,
+        is_in_browser: bool,
         scene: Option<&Scene<'_>>,
     ) -> Vec<String> {
         let Some(overlay) = &self.open else {
             return Vec::new();
         };
-        let mut lines = overlay.explanation_lines(device, scene);
         if let Some(refusal) = self.refusal() {
-            lines.truncate(matches!(overlay, Overlay::TargetPrompt(_)).into());
-            lines.push(refusal.clone());
+            return vec![refusal.clone()];
         }
-        lines
+        overlay.explanation_lines(device, is_in_browser, scene)
     }
 
     /// Returns the keys of the open overlay, or `None` if there is none.

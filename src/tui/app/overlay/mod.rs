@@ -211,6 +211,7 @@ impl Overlay {
     pub(super) fn explanation_lines(
         &self,
         device: InputDevice,
+        is_in_browser: bool,
         scene: Option<&Scene<'_>>,
     ) -> Vec<String> {
         match self {
@@ -223,7 +224,7 @@ impl Overlay {
             Self::FaultMenu(menu) => menu.explain_selected_row(),
             Self::TargetPrompt(prompt) => {
                 let has_shared_label = scene.is_some_and(|scene| scene.picture.has_shared_label());
-                prompt.question_and_preview(device, has_shared_label)
+                prompt.question_and_preview(device, is_in_browser, has_shared_label)
             }
             Self::CommandLine(line) => vec![line.usage_hint().to_owned()],
             Self::Options(menu) => menu.selected_setting_explanation(),

@@ -276,21 +276,26 @@ impl TargetPrompt {
     pub(super) fn question_and_preview(
         &self,
         device: InputDevice,
+        is_in_browser: bool,
         has_shared_label: bool,
     ) -> Vec<String> {
+        // Mention tapping in a browser, because a large tablet gets the same layout as a laptop.
+        let verb = if is_in_browser { "Tap or type" } else { "Type" };
         let how = match (&self.targeted_command.targets, device) {
-            (Targets::Nodes(_), InputDevice::Keyboard) if !self.may_suggest => "Type its name.",
+            (Targets::Nodes(_), InputDevice::Keyboard) if !self.may_suggest => {
+                &format!("{verb} its name.")
+            }
             (Targets::Nodes(_), InputDevice::Keyboard) => {
-                &format!("Type its name, such as {}.", self.nodes[0])
+                &format!("{verb} its name, such as {}.", self.nodes[0])
             }
             (Targets::Nodes(_), InputDevice::Touch) => "Tap its name.",
-            (Targets::Messages { .. }, InputDevice::Keyboard) => "Type its digit.",
+            (Targets::Messages { .. }, InputDevice::Keyboard) => &format!("{verb} its digit."),
             (Targets::Messages { .. }, InputDevice::Touch) => "Tap it.",
             (Targets::PartitionSide, InputDevice::Keyboard) if !self.may_suggest => {
-                "Type them, then Enter."
+                &format!("{verb} them, then Enter.")
             }
             (Targets::PartitionSide, InputDevice::Keyboard) => {
-                "Type them, such as L0 A0, then Enter."
+                &format!("{verb} them, such as L0 A0, then Enter.")
             }
             (Targets::PartitionSide, InputDevice::Touch) => "Tap their names.",
         };
