@@ -57,13 +57,15 @@ pub struct LaunchSettings {
 
 impl LaunchSettings {
     /// Returns the sentence that says how to hand in the result of `lesson`.
-    fn how_to_hand_in(&self, lesson: &Lesson) -> &'static str {
+    fn how_to_hand_in(&self, lesson: &Lesson, is_saved: bool) -> &'static str {
         if self.is_in_browser {
             "To hand in this result, press “Copy result” and send it to your lecturer."
         } else if self.unlisted_lesson_files.contains(&lesson.file) {
             "To hand in this result, quit Paxoscope and copy what it prints."
-        } else {
+        } else if is_saved {
             "To hand in this result, quit, run `paxoscope lesson`, and copy it from there."
+        } else {
+            "This result isn't saved. To hand it in, copy it from here before you quit."
         }
     }
 }
@@ -602,7 +604,7 @@ impl App {
     }
 
     fn close_all_and_open(&mut self, session: Session) -> FollowUp {
-        let notice = session.steps_set_aside_notice();
+        let notice = session.opening_notice();
         self.close_sessions(Workspace::close_all);
         if session.opens_with_plot() {
             self.panel.open_tab(PanelTab::Costs);
@@ -895,7 +897,7 @@ impl App {
             && frame.shows_student_result()
             && self.overlay().is_none()
         {
-            let advice = self.settings.how_to_hand_in(&frame.lesson);
+            let advice = self.settings.how_to_hand_in(&frame.lesson, self.save_error().is_none());
             lines.push(StatusLine::new(StatusLineTopic::Explanation, advice));
         }
         let notice = self.notice.scrolled_text().or_else(|| self.workspace.failed_reload_notice());

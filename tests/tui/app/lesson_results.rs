@@ -200,6 +200,45 @@ fn lesson_is_done_only_once_nothing_is_skipped() {
 }
 
 #[test]
+fn result_marks_the_unfinished_pages_on_screen_but_not_in_the_report() {
+    let mut tui = sample_page(QUESTION_PAGE);
+    tui.press("page-down > > page-down end").shows("not done").shows("To hand in");
+    tui.shows("[1] TO DO: Page 3, with the answer shown").shows("You must answer");
+    tui.shows("[2] Page 5, solved with steps shown");
+    assert!(!tui.saved_progress().result_report(&sample_lesson()).contains("TO DO"));
+
+    play(&mut tui, "1 right space");
+    tui.shows("Sample: done").does_not_show("TO DO");
+}
+
+#[test]
+fn reopened_lesson_points_to_the_result_unless_it_was_only_clicked_through() {
+    for (keys, has_shortcut) in [
+        ("right > > solve end", true),
+        ("wrong end home", true),
+        ("wrong end", false),
+        ("right", false),
+        ("page-down > > page-down end", false),
+    ] {
+        let mut tui = sample_page(QUESTION_PAGE);
+        play(&mut tui, keys);
+        let reopened = Session::resume_lesson(&sample_lesson(), tui.app.workspace().library());
+        let text = Tui::of(reopened.unwrap()).text();
+        assert_eq!(text.contains("Press End to see it"), has_shortcut, "{keys}\n{text}");
+        assert_eq!(text.contains("[End] your result"), has_shortcut, "{keys}\n{text}");
+    }
+}
+
+#[test]
+fn result_that_is_not_saved_must_be_copied_before_quitting() {
+    let mut tui = sample_page(1);
+    tui.app.set_save_error(Some("the disk is full".to_owned()));
+    tui.press("end").shows("before you quit").does_not_show("paxoscope lesson");
+    tui.app.set_save_error(None);
+    tui.shows("paxoscope lesson");
+}
+
+#[test]
 fn result_survives_a_restart() {
     let mut tui = sample_page(QUESTION_PAGE);
     play(&mut tui, "wrong > > H end");

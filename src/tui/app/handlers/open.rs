@@ -21,7 +21,7 @@ pub(crate) fn resumed_lesson(
     open: fn(&mut Workspace, Session),
 ) -> UpdateResult {
     let session = Session::resume_lesson(lesson, workspace.library())?;
-    let notice = session.steps_set_aside_notice();
+    let notice = session.opening_notice();
     open(workspace, session);
     Ok(notice.into())
 }

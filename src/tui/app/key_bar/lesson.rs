@@ -34,6 +34,7 @@ pub(crate) fn lesson_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
         hints.insert(0, KeyHint::labeled(Move::Confirm, "pseudocode"));
     }
     hints.push(back_hint(guide));
+    hints.extend(result_shortcut_hint(guide));
     hints.push(KeyHint::new(Menu::Faults));
     if frame.lesson.track == Some(LessonTrack::Lecture) {
         hints.push(KeyHint::labeled(Menu::Options, "what if"));
@@ -66,6 +67,10 @@ fn step_hint(guide: &Guide, scene_input: &SceneInput<'_>) -> KeyHint {
 
 fn back_hint(guide: &Guide) -> KeyHint {
     KeyHint::new(Move::Back).available_if(guide.can_go_back())
+}
+
+fn result_shortcut_hint(guide: &Guide) -> Option<KeyHint> {
+    guide.needs_shortcut_to_result().then(|| KeyHint::labeled(Move::Last, "your result"))
 }
 
 fn question_hints(choice_state: ChoiceState, choice_count: usize) -> Vec<KeyHint> {
@@ -151,6 +156,7 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     hints.push(KeyHint::new(Move::StartOver).available_if(guide.has_steps_in_task()));
     hints.push(KeyHint::new(Move::Up).available_if(can_deliver));
     hints.extend(link_cuts);
+    hints.extend(result_shortcut_hint(guide));
     hints
 }
 

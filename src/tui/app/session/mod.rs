@@ -383,6 +383,13 @@ impl Session {
         }
     }
 
+    /// Returns the notice to show when this session opens, if any.
+    pub(super) fn opening_notice(&self) -> Option<String> {
+        let notice = "You have a result in this lesson. Press <kbd>End</kbd> to see it.";
+        let way_to_result = self.guide()?.needs_shortcut_to_result().then(|| notice.to_owned());
+        self.steps_set_aside_notice().or(way_to_result)
+    }
+
     /// Returns a notice if some of the student's saved steps could not be restored because the
     /// lesson has been edited.
     pub(super) fn steps_set_aside_notice(&self) -> Option<String> {

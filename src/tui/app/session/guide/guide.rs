@@ -129,6 +129,15 @@ impl Guide {
         frame.shows_student_result().then(|| self.progress().result_report(&frame.lesson))
     }
 
+    /// Returns `true` if the student has been to their result, and needs a shortcut back to it.
+    /// They need none if the result is on screen or comes next, or if they have only clicked
+    /// through the lesson.
+    pub(crate) fn needs_shortcut_to_result(&self) -> bool {
+        self.has_reached_end
+            && self.result_index().is_some_and(|result| result > self.next_frame_index())
+            && !self.progress().is_only_clicked_through(&self.frame().lesson)
+    }
+
     /// Returns `true` if [`Self::tick`] has anything to advance.
     pub(crate) fn changes_without_input(&self) -> bool {
         self.plot.as_ref().is_some_and(PlottedRun::is_playing)
