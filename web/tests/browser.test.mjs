@@ -947,6 +947,47 @@ test("in an iframe, the page takes the focus only when it is clicked", async () 
   await waitForText(frame, "2 of 14")
 })
 
+test("the licenses can be closed in an iframe that forbids forms", async () => {
+  const page = await open("")
+  const body = `<iframe src="/" sandbox="allow-scripts" width="900" height="620"></iframe>`
+  await page.route("**/course", route => route.fulfill({ contentType: "text/html", body }))
+  await page.goto(`${site.url}course`)
+  const frame = page.frameLocator("iframe")
+  await frame.locator("#licenses").click()
+  await frame.locator("#dialog button").click()
+  await frame.locator("#dialog").waitFor({ state: "hidden" })
+})
+
+test("the best search result is in sight once the on-screen keyboard has closed", async () => {
+  const page = await open("#sandbox", SMALL_PHONE_LANDSCAPE)
+  const resize = async height => {
+    await page.setViewportSize({ ...SMALL_PHONE_LANDSCAPE.viewport, height })
+    await page.evaluate(() => new Promise(requestAnimationFrame))
+  }
+  await press(page, "/")
+  await resize(150)
+  await page.keyboard.type("leader crashes")
+  await resize(SMALL_PHONE_LANDSCAPE.viewport.height)
+  const text = await page.locator("#text").boundingBox()
+  const row = await page.locator("#text .selected").boundingBox()
+  assert(row.y >= text.y && row.y + row.height <= text.y + text.height)
+})
+
+test("a prompt on a tablet in landscape says that a node can be tapped", async () => {
+  const page = await open("#roles/10", TABLET_LANDSCAPE)
+  await tap(page, "crash")
+  await waitForText(page, "Tap or type its name")
+})
+
+test("a student who reopens a lesson on a phone gets a button for their result", async () => {
+  const page = await open("#roles/6", PHONE)
+  await press(page, "1", "End", "Home")
+  await page.reload()
+  await waitForText(page, "Press “your result” to see it", "#text")
+  await tap(page, "your result")
+  await page.locator("#copy").waitFor()
+})
+
 test("whoever tabs into an iframe sees the way out, until they use the app", async () => {
   const page = await open("")
   const body = `<iframe src="/#introduction" width="900" height="620"></iframe><a href="/">Week 6</a>`
