@@ -600,9 +600,13 @@ fn check_equal_fingerprints(
 
 #[test]
 fn runs_with_the_same_fingerprint_have_the_same_successors() {
-    for (fields, actions) in
-        [("", ""), ("", "partition L0 | A0, L1 | A1"), ("options: (phase1_quorum: 1)", "")]
-    {
+    for (fields, actions) in [
+        ("", ""),
+        ("", "partition L0 | A0, L1 | A1"),
+        ("options: (phase1_quorum: 1)", ""),
+        // Only superseded votes mention ballot 1.0.
+        ("", "elect L0 1; propose L0 1 A; deliver all; elect L0 5; deliver all"),
+    ] {
         let start = state_after(fields, actions);
         let description = format!("{fields}{actions}");
         assert!(

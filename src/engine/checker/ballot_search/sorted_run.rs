@@ -214,6 +214,9 @@ impl SortedRun {
 
     /// Returns the lowest ballot above the latest turn, among those mentioned in the state or the
     /// goal.
+    ///
+    /// These must be exactly the ballots that the fingerprint includes. The turn of any other
+    /// ballot could end in a fingerprint that was already visited, and the search would stop there.
     fn next_ballot_in_use(&self) -> Option<Ballot> {
         let world = self.world();
         let leaders = world.leaders().iter().filter(|leader| leader.state.has_scouted);
@@ -225,8 +228,11 @@ impl SortedRun {
         // A ballot counts even if only a vote mentions it. Given a vote in 2.1, a new election in
         // 2.0 has a different effect than one in 3.0.
         let of_votes = self.ballots_of_usable_pvalues();
-        // A scout or a commander counts even if it has no messages left. It can't act in its turn,
-        // but it is part of the fingerprint until that turn is over.
+        // Also count superseded votes, and scouts and commanders that have no messages left. They
+        // can't cause a step, but they are part of the fingerprint until their turn is over.
+        let slots = self.pass().slots.iter();
+        let all_votes = slots.flat_map(|&slot| self.state.history.votes_in_slot(slot));
+        let of_history = all_votes.map(|(pvalue, _)| pvalue.ballot);
         let of_scouts_and_commanders = world.leaders().iter().flat_map(|leader| {
             let of_commanders = leader.state.commanders.keys().map(|pvalue| pvalue.ballot);
             leader.state.scouts.keys().copied().chain(of_commanders)
@@ -235,6 +241,7 @@ impl SortedRun {
             .chain(of_scouts_and_commanders)
             .chain(of_acceptors)
             .chain(of_votes)
+            .chain(of_history)
             .chain(of_messages)
             .chain(self.pass_context.goal.named_ballots())
             .filter(|&ballot| Some(ballot) > self.turn)
