@@ -185,7 +185,7 @@ pub(crate) fn abandoned_command_note<'a>(
     let chosen = history.used_slots().flat_map(|slot| history.chosen_commands_in_slot(slot));
     let requested_or_chosen: BTreeSet<_> =
         requested.chain(chosen.map(|(command, _)| command)).collect();
-    // Mention only a command that the user could see, in a leader's box or in a p2a.
+    // Don't mention a command that has only been in a hidden `proposals` field, and never in a p2a.
     let was_visible = |&(leader, slot, command): &(LeaderId, Slot, CommandId)| {
         view.shows_field(leader.into(), ProcessField::Proposals)
             || history.proposals_in_slot(slot).any(|pvalue| pvalue.command == command)
@@ -196,7 +196,9 @@ pub(crate) fn abandoned_command_note<'a>(
     let mut proposals = steps.into_iter().filter_map(stored_direct_proposal).filter(was_visible);
     let (leader, _, command) = proposals.find(|&(.., command)| is_abandoned(command))?;
     let name = view.command_name(command);
-    Some(format!("A replica would retry {name}, but this run handed it straight to {leader}."))
+    Some(format!(
+        "A replica would retry command {name}, but this run gave it straight to {leader}."
+    ))
 }
 
 /// If `step` hands a command straight to a leader, returns the leader and the proposal that it

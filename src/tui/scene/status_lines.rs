@@ -241,9 +241,16 @@ pub(crate) fn explain_stall(input: &SceneInput<'_>) -> Option<StallExplanation> 
     if input.next_action.is_some() {
         return None;
     }
-    explain_skipped_timeout(input)
-        .or_else(|| explain_outdated_leader(run.world()))
+    let timeout = skipped_timeout(input);
+    if let Some(timeout) = timeout
+        && timeout.can_reach_quorum
+    {
+        return Some(explain_skipped_timeout(timeout, Remedy::Elect(timeout.leader)));
+    }
+    // Mention the timeout of a cut-off leader last, because it wouldn't lead to a takeover.
+    explain_outdated_leader(run.world())
         .or_else(|| explain_missed_decision(run.world()))
+        .or_else(|| Some(explain_skipped_timeout(timeout?, Remedy::Heal)))
 }
 
 /// Returns a timeout that stepping skips. Returns `None` in timed mode, which skips none.
@@ -259,19 +266,15 @@ fn describe_skipped_timeout(timeout: SkippedTimeout) -> String {
     if can_reach_quorum {
         format!("{leader} gets no reply from {rival}, but stepping skips its timeout.")
     } else {
-        format!("Stepping skips {leader}'s timeout, since {leader} can't win.")
+        format!("{leader} is cut off, and stepping skips its timeout.")
     }
 }
 
-/// If the run has ended although a leader would time out, says how to go on.
-fn explain_skipped_timeout(input: &SceneInput<'_>) -> Option<StallExplanation> {
-    let timeout = skipped_timeout(input)?;
-    let remedy =
-        if timeout.can_reach_quorum { Remedy::Elect(timeout.leader) } else { Remedy::Heal };
-    Some(StallExplanation {
+fn explain_skipped_timeout(timeout: SkippedTimeout, remedy: Remedy) -> StallExplanation {
+    StallExplanation {
         subject: Some(timeout.leader),
         ..StallExplanation::new(describe_skipped_timeout(timeout), Some(remedy))
-    })
+    }
 }
 
 /// If a leader doesn't know that it has been replaced, says how to make it find out.
@@ -353,7 +356,7 @@ fn skipped_timeout_note(input: &SceneInput<'_>) -> Option<String> {
         let advice = Remedy::Elect(leader).advice();
         format!("{leader} gets no reply from {rival}, so it would time out. {advice}")
     } else {
-        format!("{leader} would time out and start an election, but it can't reach a quorum.")
+        format!("{leader} would time out and start an election that it can't win while cut off.")
     })
 }
 

@@ -19,7 +19,7 @@ use crate::common::screen::Tui;
 use crate::tui::fixtures::{cluster, sandbox_after, slide};
 use crate::{assert_default_seeds_cover, scaled_case_count, seeds};
 
-const RETRY_NOTE: &str = "A replica would retry B";
+const RETRY_NOTE: &str = "A replica would retry command B";
 
 fn step_to_end(tui: &mut Tui) -> &mut Tui {
     tui.press_until("space", 100, |tui| tui.scene().next_action.is_none())
@@ -32,6 +32,15 @@ fn following_the_advice_after_cutting_the_link_on_slide_29_leads_to_a_takeover()
     tui.press("> >").shows("stepping skips its timeout. Press e to elect L1.").shows("Last:");
     assert_eq!(tui.app.key_hints()[0].label, "elect");
     assert!(tui.press("e enter >").is_active(1));
+}
+
+#[test]
+fn timeout_of_a_cut_off_leader_is_mentioned_but_does_not_hide_a_missed_decision() {
+    for (side, ending) in [("L1", "stepping skips its timeout"), ("L1 R1 A2", "R1 missed slot 1")] {
+        let mut tui = slide(29, 5);
+        tui.apply(&format!("partition {side}")).shows("that it can't win while cut off.");
+        step_to_end(&mut tui).shows(ending).shows("Press h to heal the network.");
+    }
 }
 
 #[test]
@@ -104,11 +113,11 @@ fn timeout_claim(run: &RunTree, next_action: Option<&Action>) -> Option<TimeoutC
     let view = ViewOptions::default();
     let lines = Scene::of(&SceneInput { next_action, ..SceneInput::new(run, &view) }).narration;
     let mut sentences = lines.iter().flat_map(|line| line.text.split(". "));
-    let sentence =
-        sentences.find(|text| text.contains("would time out") || text.contains("tepping skips"))?;
-    let first_name = sentence.split([' ', '\'']).find_map(|word| word.parse().ok());
+    let sentence = sentences
+        .find(|text| text.contains("would time out") || text.contains("stepping skips"))?;
+    let first_name = sentence.split(' ').find_map(|word| word.parse().ok());
     let Some(ProcessId::Leader(leader)) = first_name else { panic!("{sentence}") };
-    Some(TimeoutClaim { leader, can_win: !sentence.contains("can't") })
+    Some(TimeoutClaim { leader, can_win: !sentence.contains("cut off") })
 }
 
 /// Returns `true` if `leader` times out soon after `state` is continued in timed mode.
