@@ -99,7 +99,7 @@ fn question_about_an_open_slot_finds_the_entry_on_minority_votes() {
 fn comparison_finds_the_entry_on_its_two_terms() {
     for (query, title) in [
         ("ballot vs slot", "How do slots, ballots and pvalues differ?"),
-        ("slot versus ballot", "How do slots, ballots and pvalues differ?"),
+        ("leader vs replica", "What does each role do?"),
         ("chosen vs decided", "When is a command chosen?"),
         ("paxos vs raft", "How does Raft differ from Paxos?"),
     ] {
