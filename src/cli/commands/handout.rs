@@ -41,8 +41,8 @@ pub(crate) struct Args {
     #[arg(long)]
     no_answers: bool,
     /// File to write, or `-` for standard output. An .html file that this command
-    /// wrote earlier is replaced, and your edits to it are lost, unless you have
-    /// changed its header. Any other file is kept
+    /// wrote earlier is replaced unless you have changed its header, so other edits
+    /// are lost. Any other file is kept
     #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
 }
