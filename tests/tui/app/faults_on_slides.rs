@@ -155,7 +155,10 @@ fn key_that_an_ending_recommends_moves_the_run_on_after_any_fault_on_any_slide()
     let untimed = frames.iter().positions(|frame| frame.timed_part.is_none());
     let mut tui = slide(1, 1);
     let mut recommended = BTreeSet::new();
-    for (index, fault) in sample_in_debug_build(iproduct!(untimed, ORDINARY_FAULTS)) {
+    // Always cut the leaders' link on slide 29, because few other cases recommend `e`.
+    let cut_link = (frames.iter().position(|frame| frame.page == 29).unwrap() + 4, "x enter");
+    let cases = sample_in_debug_build(iproduct!(untimed, ORDINARY_FAULTS));
+    for (index, fault) in cases.chain([cut_link]) {
         tui.app.seek(index);
         // Skip a fault that this frame refuses, such as crashing a node that doesn't exist.
         if fault.split(' ').any(|key| tui.press(key).app.was_last_input_refused()) {
