@@ -41,8 +41,8 @@ pub(crate) struct Args {
     #[arg(long)]
     no_answers: bool,
     /// File to write, or `-` for standard output. An .html file that this command
-    /// wrote earlier is replaced unless you have changed its header, so other edits
-    /// are lost. Any other file is kept
+    /// wrote earlier is usually replaced, even if you have edited it. A file that
+    /// the command doesn't recognize as its own is kept
     #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
 }
