@@ -106,11 +106,7 @@ fn terminal_may_claim_the_largest_size() {
 /// Sends `bytes` to a sandbox, and asserts that the program still responds and exits normally.
 fn assert_survives(mut bytes: Vec<u8>) {
     const QUESTION: &str = "still there?";
-    // Run the program in a temporary directory, because random input may save a run to a file.
-    let data = tempdir().unwrap();
-    let line = r#"cd "$XDG_DATA_HOME" && exec "$0" --mouse sandbox"#;
-    let mut terminal = Terminal::shell(data.path(), line);
-    terminal.wait_for("[Space] step");
+    let (_data, mut terminal) = start(&["--mouse", "sandbox"], "[Space] step");
     // These bytes end any unfinished sequence, close whatever is open, and search the FAQ.
     bytes.extend(format!("mu\x0c{}", "\x1b[27u".repeat(3)).bytes());
     bytes.extend(format!("\x1b[200~/{QUESTION}\x1b[201~").bytes());

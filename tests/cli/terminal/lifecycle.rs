@@ -448,8 +448,8 @@ fn send_random_input(sessions: u64, count: usize) {
         "\r", "\t", "\x1b", "\x7f", "\x0c", "\x1a", "\x1b[A", "\x1b[B", "\x1b[C", "\x1b[D",
         "\x1b[5~", "\x1b[6~",
     ];
-    // None of these keys quits, or saves to a random path outside the data directory. Ctrl-l ends
-    // any escape sequence that they start by accident.
+    // Leave out `q` and `S`, which would quit or open the prompt for a file name. Ctrl-l ends any
+    // escape sequence that the keys start by accident.
     let letters: Vec<String> =
         (' '..='~').filter(|letter| !matches!(letter, 'q' | 'S')).map(String::from).collect();
     let keys: Vec<&str> = special.into_iter().chain(letters.iter().map(String::as_str)).collect();
