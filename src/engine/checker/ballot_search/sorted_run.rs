@@ -215,9 +215,9 @@ impl SortedRun {
     /// Returns the lowest ballot above the latest turn, among those mentioned in the state or the
     /// goal.
     ///
-    /// Above the latest turn, the candidates must be exactly the ballots that the fingerprint
-    /// includes. The turn of any other ballot could end in a fingerprint that was already visited,
-    /// and the search would stop there.
+    /// Every candidate above the latest turn must be included in the fingerprint. The turn of any
+    /// other ballot could end in a fingerprint that was already visited, and the search would stop
+    /// there.
     fn next_ballot_in_use(&self) -> Option<Ballot> {
         let world = self.world();
         let leaders = world.leaders().iter().filter(|leader| leader.state.has_scouted);
