@@ -47,7 +47,7 @@ pub use queries::{
 };
 pub use run_view::{RunView, displayed_messages};
 pub use screens::home_menu_picture;
-pub(crate) use status_lines::{Remedy, explain_abandoned_command, explain_stall};
+pub(crate) use status_lines::{Remedy, explain_stall, simplification_note};
 pub use status_lines::{StatusLine, StatusLineTopic};
 use story::Story;
 pub use story::suggested_message;

@@ -6,6 +6,8 @@
 //! Note: This starts a new branch. The earlier one is in the jump list (j).
 //! ```
 
+use std::collections::BTreeSet;
+
 use StatusLineTopic::{Caption, Chosen, Explanation, Last, Next, Note, Violation};
 use itertools::{Itertools, chain};
 
@@ -18,8 +20,10 @@ use crate::engine::narration::{
     pending_configuration_note, preview_action_narration, repair_advice, reproposal_note,
     takeover_note, timed_stall_reason, untimed_stall_reason,
 };
-use crate::engine::protocol::{CommandId, LeaderId};
-use crate::engine::sim::{Action, ActionKind, SkippedTimeout, Step, World, next_client_request};
+use crate::engine::protocol::{CommandId, LeaderId, Message, ProcessId};
+use crate::engine::sim::{
+    Action, ActionKind, Envelope, Machine, SkippedTimeout, Step, World, next_client_request,
+};
 
 const FIRST_STEP_ADVICE: &str =
     "The cluster has just started. Press <kbd>Space</kbd> to take a step.";
@@ -38,6 +42,9 @@ const RESUMED_TASK_NOTE: &str =
 
 const MISSED_P1A_NOTE: &str =
     "Lamport's acceptor would vote without the p1a. Try :option p2a at_least";
+
+const SLOW_LEADER_NOTE: &str =
+    "A late pong can make a live leader look crashed. Try timed mode (<kbd>t</kbd>).";
 
 /// A line of status text below the cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -330,7 +337,7 @@ fn most_important_note(input: &SceneInput<'_>) -> Option<String> {
         .or_else(|| pending_configuration_note(view, world))
         .or_else(|| lagging_replica_note(world))
         .or_else(|| skipped_timeout_note(input))
-        .or_else(|| explain_abandoned_command(input))
+        .or_else(|| simplification_note(input))
 }
 
 /// Says that a leader would time out, in a run that still has a next step. Unlike an ending, the
@@ -360,10 +367,78 @@ fn skipped_timeout_note(input: &SceneInput<'_>) -> Option<String> {
     })
 }
 
+/// Says what a real cluster would do about a slow leader, a lost ping or pong, or a command that
+/// bypassed the replicas. Returns `None` if the screen hides stalls.
+pub(crate) fn simplification_note(input: &SceneInput<'_>) -> Option<String> {
+    if !Disclosure::of(input).shows_progress {
+        return None;
+    }
+    failure_detector_note(input).or_else(|| explain_abandoned_command(input))
+}
+
+/// Says what the latest slowdown, or the latest loss of a ping or a pong, means to a failure
+/// detector. Returns `None` in timed mode, where the user can watch the failure detector itself.
+///
+/// The note appears right after the fault, and again when the run ends. A permanent note would
+/// displace the "Next:" line.
+fn failure_detector_note(input: &SceneInput<'_>) -> Option<String> {
+    if input.run.clock().is_some() {
+        return None;
+    }
+    let (run, world) = (input.run.get_or_replay(), input.run.world());
+    let step_count = if input.next_action.is_some() { 1 } else { usize::MAX };
+    let mut have_pinged_since = BTreeSet::new();
+    for (_, step) in run.past_steps_newest_first().take(step_count) {
+        match &step.action {
+            Action::Slow(machine) if delays_pongs(world, *machine) => {
+                return Some(SLOW_LEADER_NOTE.to_owned());
+            }
+            Action::Drop(envelope) => {
+                if let Some(leader) = leader_that_would_ping_again(world, envelope)
+                    && !have_pinged_since.contains(&leader)
+                {
+                    return Some(format!(
+                        "{leader} would ping again, and time out only if no pong arrived in time."
+                    ));
+                }
+            }
+            Action::Ping(leader) => _ = have_pinged_since.insert(*leader),
+            _ => {}
+        }
+    }
+    None
+}
+
+/// Returns `true` if `machine` hosts a slow leader that can exchange pings and pongs with another
+/// leader.
+fn delays_pongs(world: &World, machine: Machine) -> bool {
+    let leaders = || world.cluster().leaders();
+    let is_slow = |&leader: &LeaderId| machine.hosts(leader.into()) && world.is_slow(leader.into());
+    let has_peer = |leader| {
+        leaders().any(|other| other != leader && world.can_exchange_messages(leader, other))
+    };
+    leaders().filter(is_slow).any(has_peer)
+}
+
+/// If `lost` is a ping or a pong, returns the leader that has missed a pong as a result.
+///
+/// Returns `None` if that leader no longer monitors the message's ballot. Also returns `None` if
+/// its next ping would go unanswered too, because the leader then does time out.
+fn leader_that_would_ping_again(world: &World, lost: &Envelope) -> Option<LeaderId> {
+    let (leader, ballot) = match (&lost.message, lost.from, lost.to) {
+        (Message::Ping { ballot }, ProcessId::Leader(leader), _)
+        | (Message::Pong { ballot }, _, ProcessId::Leader(leader)) => (leader, ballot),
+        _ => return None,
+    };
+    let monitored = world.leader_state(leader).monitored_ballots(world.context());
+    let would_get_pong = world.monitored_leader_that_replies(leader).is_some();
+    (monitored.contains(ballot) && would_get_pong).then_some(leader)
+}
+
 /// If the run has ended without choosing a command that bypassed the replicas, says why nobody
-/// proposes that command again. Returns `None` if the screen hides stalls.
-pub(crate) fn explain_abandoned_command(input: &SceneInput<'_>) -> Option<String> {
-    if input.next_action.is_some() || !Disclosure::of(input).shows_progress {
+/// proposes that command again.
+fn explain_abandoned_command(input: &SceneInput<'_>) -> Option<String> {
+    if input.next_action.is_some() {
         return None;
     }
     let steps = input.run.get_or_replay().past_steps_newest_first().map(|(_, step)| step);

@@ -1,5 +1,5 @@
-//! What the screen says where stepping simplifies Paxos: it skips some timeouts, and nobody retries
-//! a command that was handed straight to a leader.
+//! What the screen says where stepping simplifies Paxos: it skips some timeouts, a pong is never
+//! late, and nobody retries a command that was handed straight to a leader.
 
 use std::collections::BTreeMap;
 
@@ -20,6 +20,9 @@ use crate::tui::fixtures::{cluster, sandbox_after, slide};
 use crate::{assert_default_seeds_cover, scaled_case_count, seeds};
 
 const RETRY_NOTE: &str = "A replica would retry command B";
+const SLOW_LEADER_NOTE: &str =
+    "A late pong can make a live leader look crashed. Try timed mode (t).";
+const LOST_PONG_NOTE: &str = "L1 would ping again, and time out only if no pong arrived in time.";
 
 fn step_to_end(tui: &mut Tui) -> &mut Tui {
     tui.press_until("space", 100, |tui| tui.scene().next_action.is_none())
@@ -70,13 +73,18 @@ fn note_names_a_leader_that_can_win_and_enter_elects_it() {
 }
 
 #[test]
-fn neither_simplification_is_mentioned_during_an_exercise() {
+fn no_simplification_is_mentioned_during_an_exercise() {
     let question = r#"Question(ask: "What happens?", right: (text: "This", why: "."),
         wrong: [(text: "That", why: ".")])"#;
-    let task = r#"Task(goal: BallotNum("A2", "0.1"), allow: [partition, crash, elect, deliver],
-        hints: ["Elect L1."], solution: ["elect L1", "deliver L1>A2"])"#;
+    let task = r#"Task(goal: BallotNum("A2", "0.1"), allow: [partition, crash, elect, deliver,
+        slow, ping, drop], hints: ["Elect L1."], solution: ["elect L1", "deliver L1>A2"])"#;
     let kinds = [(r#"Demo(actions: ["wait"])"#, false), (question, true), (task, true)];
-    let faults = [("partition L0 | L1", "gets no reply"), ("crash A0", RETRY_NOTE)];
+    let faults = [
+        ("partition L0 | L1", "gets no reply"),
+        ("crash A0", RETRY_NOTE),
+        ("slow L0", SLOW_LEADER_NOTE),
+        ("ping L1; drop L1>L0", LOST_PONG_NOTE),
+    ];
     for ((kind, is_exercise), (fault, sentence)) in iproduct!(kinds, faults) {
         let mut tui = Tui::pages(&format!(
             r#"Page(title: "T", say: "Text.", kind: {kind},
@@ -98,6 +106,106 @@ fn ending_says_why_nobody_proposes_a_command_again() {
 fn ending_does_not_mention_a_retry_with_a_bug_or_for_a_chosen_command_or_a_noop() {
     for actions in ["option bugs +no_repropose", "propose L0 2 B; propose L1 2 noop"] {
         step_to_end(slide(38, 1).apply(actions)).press(">").does_not_show("would retry");
+    }
+}
+
+#[test]
+fn slow_leader_and_lost_pong_are_explained_at_once_and_at_the_ending_but_not_in_between() {
+    let faults =
+        [("f l L 0", SLOW_LEADER_NOTE), ("f l L 1", SLOW_LEADER_NOTE), ("d enter", LOST_PONG_NOTE)];
+    for (keys, note) in faults {
+        let mut tui = slide(29, 5);
+        tui.press(keys).shows(note).shows("Last:");
+        tui.press("space").does_not_show(note).shows("Next:");
+        step_to_end(&mut tui).shows(note).shows("Last:");
+        // A key that finds no next step repeats the note.
+        tui.press(">").shows(note).shows("Last:").does_not_show(RETRY_NOTE);
+    }
+}
+
+#[test]
+fn following_the_advice_on_a_slow_leader_shows_a_timeout() {
+    for (leader, is_at_ending) in iproduct!(["L0", "L1"], [false, true]) {
+        let mut tui = slide(29, 5);
+        tui.apply(&format!("slow {leader}"));
+        if is_at_ending {
+            step_to_end(&mut tui).shows("L1 receives a pong from L0 in time");
+        }
+        tui.shows(SLOW_LEADER_NOTE).press("t");
+        tui.press_until(">", 5, |tui| tui.text().contains("L1 times out waiting for L0"));
+    }
+}
+
+#[test]
+fn ending_explains_the_latest_fault_that_still_matters_to_a_failure_detector() {
+    for (actions, note) in [
+        ("drop L0>L1; slow L0", SLOW_LEADER_NOTE),
+        ("slow L0; drop L0>L1", LOST_PONG_NOTE),
+        ("drop L0>L1; slow L0; heal", LOST_PONG_NOTE),
+        ("slow L0; slow A0", SLOW_LEADER_NOTE),
+        ("deliver L0>L1; ping L1; drop L1>L0", LOST_PONG_NOTE),
+    ] {
+        step_to_end(slide(29, 5).apply(actions)).shows(note);
+    }
+}
+
+/// Applies `actions` on slide 29 while the pong is in flight, and asserts that `note` doesn't
+/// appear from there to the ending.
+fn assert_never_shown_on_slide_29(note: &str, actions: &str) {
+    let mut tui = slide(29, 5);
+    tui.resize(120, 50).apply(actions).press_until("space", 100, |tui| {
+        assert!(!tui.text().contains(note), "{actions}\n{}", tui.text());
+        tui.scene().next_action.is_none()
+    });
+}
+
+#[test]
+fn slowdown_that_delays_no_pong_gets_no_note() {
+    for actions in [
+        "slow A0",
+        "slow R0",
+        "slow L0; heal",
+        "slow L0; crash L0",
+        "crash L1; slow L0",
+        "crash L1; slow L1",
+        "partition L0 | L1; slow L0",
+    ] {
+        assert_never_shown_on_slide_29(SLOW_LEADER_NOTE, actions);
+    }
+    Tui::sandbox(cluster(3, 1, 2)).apply("slow L0").does_not_show(SLOW_LEADER_NOTE);
+}
+
+#[test]
+fn loss_gets_no_note_unless_the_leader_still_waits_for_a_pong_that_can_arrive() {
+    for actions in [
+        "drop L0>R0",
+        "drop L0>L1; crash L1",
+        "drop L0>L1; elect L1",
+        "drop L0>L1; ping L1",
+        "crash L0; drop L0>L1",
+        "partition L0 | L1; drop L0>L1",
+        "elect L1; drop L0>L1",
+    ] {
+        assert_never_shown_on_slide_29("would ping again", actions);
+    }
+}
+
+#[test]
+fn slow_leader_and_lost_pong_get_no_note_in_timed_mode() {
+    for (action, note) in [("slow L0", SLOW_LEADER_NOTE), ("drop L0>L1", LOST_PONG_NOTE)] {
+        slide(29, 5).resize(120, 50).press("t").apply(action).does_not_show(note);
+    }
+}
+
+#[test]
+fn slow_leader_and_lost_ping_are_explained_with_three_leaders_and_with_colocated_roles() {
+    for (cluster, slow) in
+        [(cluster(3, 3, 2), "slow L2"), (Cluster::new_colocated(3, 1), "slow S2")]
+    {
+        let mut tui = Tui::sandbox(cluster);
+        tui.apply("elect L0; deliver all; ping L1; drop L1>L0").shows(LOST_PONG_NOTE);
+        tui.apply(slow).shows(SLOW_LEADER_NOTE).press("t");
+        tui.press_until(">", 10, |tui| tui.text().contains("L2 times out"));
     }
 }
 

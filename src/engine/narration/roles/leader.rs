@@ -282,7 +282,7 @@ impl<'a> LeaderStepNarrator<'a> {
     fn describe_pong(self, rival: LeaderId) -> StepDescription {
         let id = self.id;
         StepDescription {
-            text: format!("{id} receives a pong from {rival} and keeps waiting."),
+            text: format!("{id} receives a pong from {rival} in time, so it keeps waiting."),
             summary: format!("{id} gets a pong from {rival}"),
         }
     }

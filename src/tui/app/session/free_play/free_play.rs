@@ -15,8 +15,8 @@ use crate::engine::timeline::{RunTree, TreeNodeId};
 use crate::tui::app::input::InputError;
 use crate::tui::app::plan::Plan;
 use crate::tui::scene::{
-    MainContent, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_abandoned_command,
-    explain_stall, main_content, reports_new_violation,
+    MainContent, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_stall,
+    main_content, reports_new_violation, simplification_note,
 };
 
 /// The time between two steps of autoplay at normal speed, outside timed mode.
@@ -229,7 +229,7 @@ impl FreePlay {
         explain_stall(&self.scene_input())
             .map(|stall| stall.text)
             .or_else(|| missed_decision_note(self.run().world()))
-            .or_else(|| explain_abandoned_command(&self.scene_input()))
+            .or_else(|| simplification_note(&self.scene_input()))
             .unwrap_or_else(|| "Nothing is left to do.".to_owned())
     }
 
