@@ -61,13 +61,17 @@ pub(crate) fn run_app(
     };
     let save_effects = app.take_effects_to_save_now();
     runner.perform_saves_now(&mut app, save_effects);
-    if let Err(error) = runner.storage.close() {
+    let last_save = runner.storage.close();
+    if let Err(error) = &last_save {
         let place = storage::data_dir().map(|dir| format!(" in {}", file_io::display_path(&dir)));
         let place = place.unwrap_or_default();
         print_error(&format!("your latest changes could not be saved{place}: {error}"));
     }
     let exit_code = outcome?;
-    print_results_of_unlisted_lessons(&app)?;
+    // If the screen has reported a failure, it has also promised to print the result. Keep that
+    // promise even if the last save has succeeded.
+    let has_saving_failed = last_save.is_err() || app.save_error().is_some();
+    print_results_on_exit(&app, has_saving_failed)?;
     Ok(exit_code)
 }
 
@@ -80,12 +84,14 @@ fn unlisted_lesson_files(library: &ContentLibrary) -> Vec<String> {
     files.filter(|file| !is_listed(file)).collect()
 }
 
-/// Prints the student's results for the [`unlisted_lesson_files`].
-fn print_results_of_unlisted_lessons(app: &App) -> Result<(), CliError> {
+/// Prints the student's results that [`list_lessons`] may be unable to show. These are the results
+/// for the [`unlisted_lesson_files`] or, if saving has failed, for all lessons.
+fn print_results_on_exit(app: &App, has_saving_failed: bool) -> Result<(), CliError> {
     let library = app.workspace().library();
     let files = &app.settings().unlisted_lesson_files;
-    let unlisted = library.custom_lessons().iter().filter(|lesson| files.contains(&lesson.file));
-    output::print(&unlisted.filter_map(|lesson| result_to_hand_in(library, lesson)).join(""))
+    let lessons =
+        library.menu_lessons().filter(|lesson| has_saving_failed || files.contains(&lesson.file));
+    output::print(&lessons.filter_map(|lesson| result_to_hand_in(library, lesson)).join(""))
 }
 
 /// Returns the student's result in `lesson`, preceded by a blank line. Returns `None` if the lesson

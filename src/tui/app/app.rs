@@ -60,12 +60,12 @@ impl LaunchSettings {
     fn how_to_hand_in(&self, lesson: &Lesson, is_saved: bool) -> &'static str {
         if self.is_in_browser {
             "To hand in this result, press “Copy result” and send it to your lecturer."
+        } else if !is_saved {
+            "This result isn't saved. To hand it in, quit and copy what Paxoscope prints."
         } else if self.unlisted_lesson_files.contains(&lesson.file) {
             "To hand in this result, quit Paxoscope and copy what it prints."
-        } else if is_saved {
-            "To hand in this result, quit, run `paxoscope lesson`, and copy it from there."
         } else {
-            "This result isn't saved. To hand it in, copy it from here before you quit."
+            "To hand in this result, quit, run `paxoscope lesson`, and copy it from there."
         }
     }
 }
