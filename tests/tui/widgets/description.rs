@@ -109,6 +109,15 @@ fn description_has_the_votes_and_the_faults() {
 }
 
 #[test]
+fn votes_that_are_left_out_are_counted_but_not_called_older() {
+    // Votes are sorted by slot, so the one that is left out is the newest: the vote for slot 1.
+    let elections = "elect L0; deliver all; ".repeat(3);
+    let actions = format!("propose L0 2 V; {elections}propose L0 1 X; deliver all");
+    let description = sandbox_after(&actions).description();
+    assert!(description.contains("accepted: 1 not listed, then ⟨0.0, 2, V⟩"), "{description}");
+}
+
+#[test]
 fn diagram_names_its_processes_and_tells_a_broadcast_at_once() {
     let description = Tui::lesson(&lesson("costs")).press("> >").description();
     for fact in ["and Acceptor A4", "L0 to A0, A1, A2, A3 and A4: p2a", ", not needed"] {

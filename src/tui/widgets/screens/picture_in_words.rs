@@ -139,7 +139,7 @@ fn describe_field(field: &VisibleField, max_entries: usize) -> String {
     let values = field.values[skipped..].iter().map(|(text, _)| text).join(", ");
     match field.omitted + skipped {
         0 => format!("{name}: {values}{}", field.suffix),
-        older => format!("{name}: {older} older, then {values}"),
+        count => format!("{name}: {count} not listed, then {values}"),
     }
 }
 
