@@ -267,7 +267,8 @@ impl LogRule {
                  instead of the newest"
             }
             Self::VoteWasProposed => {
-                "storing the pvalue under the acceptor's ballot instead of the ballot of the p2a"
+                "storing the pvalue under the acceptor's ballot instead of the ballot of the p2a, \
+                 or keeping the command of an earlier vote instead of the command of the p2a"
             }
             Self::OneLeaderPerBallot => {
                 "leaving the leader's id out of the ballot, or proposing with a ballot that was \

@@ -57,6 +57,12 @@ fn vote_must_match_a_proposal() {
 }
 
 #[test]
+fn error_for_a_vote_that_keeps_an_earlier_command_names_that_cause() {
+    let text = split_vote().vote("A0", [0, 1], 1, "A").assert_breaks(LogRule::VoteWasProposed);
+    assert!(text.contains("keeping the command of an earlier vote"), "{text}");
+}
+
+#[test]
 fn promise_reports_only_its_own_votes() {
     for foreign in [([0, 1], 1, "B"), ([0, 0], 1, "B"), ([0, 0], 2, "A")] {
         split_vote()
