@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use itertools::Itertools;
 use paxoscope::engine::narration::{describe_upcoming_action, summarize_step};
+use paxoscope::engine::protocol::Cluster;
 use paxoscope::engine::sim::{Action, Clock, Step};
 use paxoscope::engine::syntax::{Scenario, format_action};
 use paxoscope::engine::timeline::{RunTree, run_from_scenario};
@@ -533,15 +534,18 @@ proptest! {
         open in opener(),
         inputs in inputs(),
         prompt in select(&["c", "r", "e", "p", "d", "n", "n L 0"][..]),
-        name in select(&["A 7", "L 7", "Q 1", "A"][..]),
+        name in any::<Index>(),
     ) {
         let mut tui = after(open, &inputs);
         press_until_refused(&mut tui, prompt);
         if tui.app.overlay().is_none() {
             return Ok(());
         }
+        // Nodes are numbered from 0, so a role's count is the first number that names no node.
+        let Cluster { acceptors, leaders, .. } = tui.world().cluster();
+        let names = [format!("A {acceptors}"), format!("L {leaders}"), "Q 1".into(), "A".into()];
         let before = scenario(&tui);
-        prop_assert!(tui.press(name).press("enter").app.was_last_input_refused());
+        prop_assert!(tui.press(name.get::<String>(&names)).press("enter").app.was_last_input_refused());
         prop_assert!(scenario(&tui) == before, "{}", tui.text());
     }
 }
