@@ -108,6 +108,20 @@ fn comparison_finds_the_entry_on_its_two_terms() {
 }
 
 #[test]
+fn question_with_the_word_done_or_submit_finds_the_entry_that_it_means() {
+    for (query, title) in [
+        ("why is my lesson not done", "How do I get a hint, or skip a task?"),
+        ("why does my result say not done", "How do I get a hint, or skip a task?"),
+        ("how is leader election done", "How is a leader elected?"),
+        ("how is reconfiguration done", "How do I add, remove or replace a node?"),
+        ("how do i submit a command", "How do I control the sandbox?"),
+        ("how do i submit my homework", "How do I hand in my result?"),
+    ] {
+        assert_eq!(listed(&search(query))[0], title, "{query}");
+    }
+}
+
+#[test]
 fn only_the_best_few_matches_are_listed() {
     assert_eq!(listed(&search("leader")).len(), 8);
     assert_eq!(listed(&search("Byzantine leader")), ["What if a node lies?"]);
