@@ -68,8 +68,8 @@ pub(crate) fn run_app(
         print_error(&format!("your latest changes could not be saved{place}: {error}"));
     }
     let exit_code = outcome?;
-    // If the screen has reported a failure, it has also promised to print the result. Keep that
-    // promise even if the last save has succeeded.
+    // While the app has a save error, its result screen says that results are printed on exit.
+    // Print them in that case, even if the last save succeeded.
     let has_saving_failed = last_save.is_err() || app.save_error().is_some();
     print_results_on_exit(&app, has_saving_failed)?;
     Ok(exit_code)
@@ -84,8 +84,8 @@ fn unlisted_lesson_files(library: &ContentLibrary) -> Vec<String> {
     files.filter(|file| !is_listed(file)).collect()
 }
 
-/// Prints the student's results that [`list_lessons`] may be unable to show. These are the results
-/// for the [`unlisted_lesson_files`] or, if saving has failed, for all lessons.
+/// Prints the student's results for the [`unlisted_lesson_files`], which [`list_lessons`] can't
+/// show. If saving has failed, prints the results for all lessons.
 fn print_results_on_exit(app: &App, has_saving_failed: bool) -> Result<(), CliError> {
     let library = app.workspace().library();
     let files = &app.settings().unlisted_lesson_files;

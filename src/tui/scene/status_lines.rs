@@ -376,7 +376,7 @@ pub(crate) fn simplification_note(input: &SceneInput<'_>) -> Option<String> {
     failure_detector_note(input).or_else(|| explain_abandoned_command(input))
 }
 
-/// Says what the latest slowdown, or the latest loss of a ping or a pong, means to a failure
+/// Says what the latest slowdown, or the latest loss of a ping or a pong, means for a failure
 /// detector. Returns `None` in timed mode, where the user can watch the failure detector itself.
 ///
 /// The note appears right after the fault, and again when the run ends. A permanent note would
@@ -387,22 +387,24 @@ fn failure_detector_note(input: &SceneInput<'_>) -> Option<String> {
     }
     let (run, world) = (input.run.get_or_replay(), input.run.world());
     let step_count = if input.next_action.is_some() { 1 } else { usize::MAX };
-    let mut have_pinged_since = BTreeSet::new();
+    // The leaders that sent a ping after the step being examined. For them, "would ping again" is
+    // out of date.
+    let mut pinged_after_step = BTreeSet::new();
     for (_, step) in run.past_steps_newest_first().take(step_count) {
         match &step.action {
-            Action::Slow(machine) if delays_pongs(world, *machine) => {
+            Action::Slow(machine) if would_delay_pongs(world, *machine) => {
                 return Some(SLOW_LEADER_NOTE.to_owned());
             }
             Action::Drop(envelope) => {
                 if let Some(leader) = leader_that_would_ping_again(world, envelope)
-                    && !have_pinged_since.contains(&leader)
+                    && !pinged_after_step.contains(&leader)
                 {
                     return Some(format!(
                         "{leader} would ping again, and time out only if no pong arrived in time."
                     ));
                 }
             }
-            Action::Ping(leader) => _ = have_pinged_since.insert(*leader),
+            Action::Ping(leader) => _ = pinged_after_step.insert(*leader),
             _ => {}
         }
     }
@@ -411,7 +413,7 @@ fn failure_detector_note(input: &SceneInput<'_>) -> Option<String> {
 
 /// Returns `true` if `machine` hosts a slow leader that can exchange pings and pongs with another
 /// leader.
-fn delays_pongs(world: &World, machine: Machine) -> bool {
+fn would_delay_pongs(world: &World, machine: Machine) -> bool {
     let leaders = || world.cluster().leaders();
     let is_slow = |&leader: &LeaderId| machine.hosts(leader.into()) && world.is_slow(leader.into());
     let has_peer = |leader| {
