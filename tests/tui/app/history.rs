@@ -534,7 +534,7 @@ proptest! {
         open in opener(),
         inputs in inputs(),
         prompt in select(&["c", "r", "e", "p", "d", "n", "n L 0"][..]),
-        name in any::<Index>(),
+        name_index in any::<Index>(),
     ) {
         let mut tui = after(open, &inputs);
         press_until_refused(&mut tui, prompt);
@@ -544,8 +544,9 @@ proptest! {
         // Nodes are numbered from 0, so a role's count is the first number that names no node.
         let Cluster { acceptors, leaders, .. } = tui.world().cluster();
         let names = [format!("A {acceptors}"), format!("L {leaders}"), "Q 1".into(), "A".into()];
+        let name: &String = name_index.get(&names);
         let before = scenario(&tui);
-        prop_assert!(tui.press(name.get::<String>(&names)).press("enter").app.was_last_input_refused());
+        prop_assert!(tui.press(name).press("enter").app.was_last_input_refused());
         prop_assert!(scenario(&tui) == before, "{}", tui.text());
     }
 }
