@@ -20,7 +20,7 @@ use crate::engine::narration::{
     pending_configuration_note, preview_action_narration, repair_advice, reproposal_note,
     takeover_note, timed_stall_reason, untimed_stall_reason,
 };
-use crate::engine::protocol::{CommandId, LeaderId, Message, ProcessId};
+use crate::engine::protocol::{CommandId, LeaderId, Message, OnPreempted, ProcessId};
 use crate::engine::sim::{
     Action, ActionKind, Envelope, Machine, SkippedTimeout, Step, World, next_client_request,
 };
@@ -412,8 +412,11 @@ fn failure_detector_note(input: &SceneInput<'_>) -> Option<String> {
 }
 
 /// Returns `true` if `machine` hosts a slow leader that can exchange pings and pongs with another
-/// leader.
+/// leader. Returns `false` in a duel, where a preempted leader retries at once instead of pinging.
 fn would_delay_pongs(world: &World, machine: Machine) -> bool {
+    if world.context().options.on_preempted == OnPreempted::Rescout {
+        return false;
+    }
     let leaders = || world.cluster().leaders();
     let is_slow = |&leader: &LeaderId| machine.hosts(leader.into()) && world.is_slow(leader.into());
     let has_peer = |leader| {

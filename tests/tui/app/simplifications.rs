@@ -176,6 +176,14 @@ fn slowdown_that_delays_no_pong_gets_no_note() {
 }
 
 #[test]
+fn slow_leader_gets_no_note_until_a_duel_has_ended() {
+    let mut tui = slide(29, 5);
+    tui.press("D").apply("slow L0").shows("L0 becomes slow").does_not_show(SLOW_LEADER_NOTE);
+    tui.press("D");
+    step_to_end(&mut tui).shows(SLOW_LEADER_NOTE);
+}
+
+#[test]
 fn loss_gets_no_note_unless_the_leader_still_waits_for_a_pong_that_can_arrive() {
     for actions in [
         "drop L0>R0",
