@@ -108,7 +108,7 @@ fn comparison_finds_the_entry_on_its_two_terms() {
 }
 
 #[test]
-fn question_with_the_word_done_or_submit_finds_the_entry_that_it_means() {
+fn question_with_the_word_done_submit_or_result_finds_the_entry_that_it_means() {
     for (query, title) in [
         ("why is my lesson not done", "How do I get a hint, or skip a task?"),
         ("why does my result say not done", "How do I get a hint, or skip a task?"),
@@ -116,6 +116,8 @@ fn question_with_the_word_done_or_submit_finds_the_entry_that_it_means() {
         ("how is reconfiguration done", "How do I add, remove or replace a node?"),
         ("how do i submit a command", "How do I control the sandbox?"),
         ("how do i submit my homework", "How do I hand in my result?"),
+        ("how do i see my result", "How do I hand in my result?"),
+        ("erase my result", "How do I take a lesson again?"),
     ] {
         assert_eq!(listed(&search(query))[0], title, "{query}");
     }
