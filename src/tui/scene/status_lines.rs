@@ -430,10 +430,13 @@ fn would_delay_pongs(world: &World, machine: Machine) -> bool {
 /// Returns `None` if that leader no longer monitors the message's ballot. Also returns `None` if
 /// its next ping would go unanswered too, because the leader then does time out.
 fn leader_that_would_ping_again(world: &World, lost: &Envelope) -> Option<LeaderId> {
-    let (leader, ballot) = match (&lost.message, lost.from, lost.to) {
-        (Message::Ping { ballot }, ProcessId::Leader(leader), _)
-        | (Message::Pong { ballot }, _, ProcessId::Leader(leader)) => (leader, ballot),
+    let (ping_sender, ballot) = match &lost.message {
+        Message::Ping { ballot } => (lost.from, ballot),
+        Message::Pong { ballot } => (lost.to, ballot),
         _ => return None,
+    };
+    let ProcessId::Leader(leader) = ping_sender else {
+        return None;
     };
     let monitored = world.leader_state(leader).monitored_ballots(world.context());
     let would_get_pong = world.monitored_leader_that_replies(leader).is_some();
