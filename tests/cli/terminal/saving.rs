@@ -374,6 +374,22 @@ fn second_attempt_to_quit_succeeds_while_autoplay_changes_the_run() {
 }
 
 #[test]
+fn student_who_cannot_save_sees_the_whole_warning_and_gets_a_result_on_quitting() {
+    let data = tempdir().unwrap();
+    fs::write(data.path().join("paxoscope"), "not a directory").unwrap();
+    let mut terminal = Terminal::start(data.path(), &["lesson", "roles/6"]);
+    terminal.wait_for("not saved");
+    terminal.type_keys("3\x1b[F");
+    terminal.wait_for("quit and copy what Paxoscope prints");
+    terminal.type_keys("q");
+    terminal.wait_for("[q] quit");
+    terminal.type_keys("q");
+    terminal.wait_for("Quit again to exit anyway.");
+    terminal.type_keys("q");
+    assert!(terminal.assert_exits_with(0).contains("roles/6, right on the first try"));
+}
+
+#[test]
 fn second_window_on_a_run_saves_to_a_copy() {
     let data = tempdir().unwrap();
     let mut first = Terminal::start(data.path(), &["sandbox"]);

@@ -24,7 +24,7 @@ impl SaveStatus {
 
     /// Records that `error` has kept the program from quitting, and returns the warning.
     pub(crate) fn warn_before_quitting(&mut self, error: String) -> String {
-        let warning = format!("Can't save: {error}. Quit again to exit without saving.");
+        let warning = format!("Can't save: {error}. Quit again to exit anyway.");
         self.error = Some(error);
         self.has_just_warned = true;
         warning
