@@ -368,7 +368,8 @@ fn skipped_timeout_note(input: &SceneInput<'_>) -> Option<String> {
 }
 
 /// Says what a real cluster would do about a slow leader, a lost ping or pong, or a command that
-/// bypassed the replicas. Returns `None` if the screen hides stalls.
+/// bypassed the replicas. Returns `None` during an exercise, because the note could give away the
+/// answer.
 pub(crate) fn simplification_note(input: &SceneInput<'_>) -> Option<String> {
     if !Disclosure::of(input).shows_progress {
         return None;
