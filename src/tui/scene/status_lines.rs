@@ -368,8 +368,8 @@ fn skipped_timeout_note(input: &SceneInput<'_>) -> Option<String> {
 }
 
 /// Says what a real cluster would do about a slow leader, a lost ping or pong, or a command that
-/// bypassed the replicas. Returns `None` during an exercise, because the note could give away the
-/// answer.
+/// bypassed the replicas. Returns `None` on a lesson's page. Also returns `None` in free play that
+/// was opened from an exercise, because the note could give away the answer.
 pub(crate) fn simplification_note(input: &SceneInput<'_>) -> Option<String> {
     if !Disclosure::of(input).shows_progress {
         return None;
