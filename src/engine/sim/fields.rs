@@ -276,7 +276,7 @@ impl Notation {
                 let entries: Vec<String> = entries.iter().map(|entry| self.value(entry)).collect();
                 match omitted {
                     0 => format!("[{}]", self.join(&entries)),
-                    _ => format!("{omitted} earlier, then [{}]", self.join(&entries)),
+                    _ => format!("{omitted} not listed, then [{}]", self.join(&entries)),
                 }
             }
             FieldValue::Thread { request, waitfor } => {

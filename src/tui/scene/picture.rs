@@ -162,7 +162,7 @@ pub struct ProcessBox {
     pub adopted_ballot: Option<Ballot>,
     /// The ballot whose color is the title's background.
     pub ballot_that_colors_title: Option<Ballot>,
-    /// Its variables, with the newest entries of each list.
+    /// Its variables, with the last entries of each list.
     pub fields: Vec<VisibleField>,
     /// The fields that the last step changed, the most important first. The first of them that fits
     /// in the box is drawn in reverse video.

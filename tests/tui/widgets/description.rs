@@ -118,6 +118,14 @@ fn votes_that_are_left_out_are_counted_but_not_called_older() {
 }
 
 #[test]
+fn state_tab_does_not_call_the_entries_that_it_leaves_out_earlier() {
+    // The tab lists 24 proposals, sorted by slot. It leaves out the newest: the one for slot 1.
+    let proposals: String = (2..=25).map(|slot| format!("propose L0 {slot} V; ")).collect();
+    let mut tui = sandbox_after(&format!("{proposals}propose L0 1 X"));
+    tui.resize(170, 48).press("i L 0").shows("proposals: 1 not listed, then [⟨2, V⟩");
+}
+
+#[test]
 fn diagram_names_its_processes_and_tells_a_broadcast_at_once() {
     let description = Tui::lesson(&lesson("costs")).press("> >").description();
     for fact in ["and Acceptor A4", "L0 to A0, A1, A2, A3 and A4: p2a", ", not needed"] {

@@ -10,7 +10,7 @@ use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{heading_line, wrap_with_hanging_indent};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
-/// Maximum number of list entries shown. The newest are kept.
+/// Maximum number of list entries shown. The last ones are kept.
 const MAX_LIST_ENTRIES: usize = 24;
 
 /// Returns the upper part of the State tab: the fields of one process.

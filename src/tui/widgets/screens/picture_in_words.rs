@@ -22,7 +22,7 @@ use crate::tui::scene::{MainContent, Scene};
 use crate::tui::widgets::text::role_name;
 
 const MAX_LISTED_MESSAGES: usize = 20;
-/// In free play, only this many of the newest entries of a list field, such as `proposals`, are
+/// In free play, only this many of the last entries of a list field, such as `proposals`, are
 /// read out. The limit is needed because such lists keep growing as the run goes on. The user can
 /// hear more entries in the panel's State tab.
 const MAX_ENTRIES_IN_FREE_PLAY: usize = 3;
