@@ -396,7 +396,7 @@ pub struct VisibleField {
     /// Text to append if there is room. An acceptor's initial ballot gets the suffix ` (none)`,
     /// because a bare `0` could be mistaken for `0.0`.
     pub suffix: &'static str,
-    /// Number of earlier entries that were left out of `values`.
+    /// Number of entries that were left out at the front of `values`.
     pub omitted: usize,
     /// Whether the process is down, and the variable was not on its disk.
     pub is_lost_in_crash: bool,

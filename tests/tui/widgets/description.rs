@@ -118,7 +118,7 @@ fn votes_that_are_left_out_are_counted_but_not_called_older() {
 }
 
 #[test]
-fn state_tab_does_not_call_the_entries_that_it_leaves_out_earlier() {
+fn state_tab_counts_omitted_entries_without_calling_them_earlier() {
     // The tab lists 24 proposals, sorted by slot. It leaves out the newest: the one for slot 1.
     let proposals: String = (2..=25).map(|slot| format!("propose L0 {slot} V; ")).collect();
     let mut tui = sandbox_after(&format!("{proposals}propose L0 1 X"));
