@@ -67,3 +67,5 @@ pub use verdict_text::{VerdictText, VerdictWriter};
 // Public only for the application and its tests.
 #[doc(hidden)]
 pub use ballot_search::SortedRun;
+
+pub(crate) use reachability_check::leader_without_replica;

@@ -181,7 +181,7 @@ fn fallback_search(start: &State, goal: &Goal) -> BreadthFirstSearch {
 
 /// Looks for a direct proposal in `actions` that no running replica could have sent at that point.
 /// Returns the leader that gets it.
-fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId> {
+pub(crate) fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId> {
     let mut world = start.world.clone();
     for action in actions {
         if let Action::Propose(proposal) = action

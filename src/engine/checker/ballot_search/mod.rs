@@ -135,20 +135,47 @@ impl BallotSearch {
         if !covers_every_run {
             passes.extend(bounded_passes(&start.world, &slot_groups));
         }
+        Some(Self { covers_every_run, ..Self::with_passes(start, goal, passes, max_work_units) })
+    }
+
+    /// Creates a search for a run that breaks agreement in `slot`. It tries only runs with a few
+    /// elections, so it is never exhaustive. In return, it restarts a machine only if a crash would
+    /// erase state that Paxos needs.
+    ///
+    /// Returns `None` if the run has a reconfiguration.
+    pub(crate) fn for_disagreement_in(
+        start: &State,
+        slot: Slot,
+        max_work_units: usize,
+    ) -> Option<Self> {
+        if start.world.context().has_reconfiguration_request() {
+            return None;
+        }
+        let passes = bounded_passes(&start.world, &[vec![slot]]);
+        Some(Self::with_passes(start, &Goal::AgreementViolated, passes.into(), max_work_units))
+    }
+
+    /// Creates a search that makes `passes`, and doesn't claim that they cover every run.
+    fn with_passes(
+        start: &State,
+        goal: &Goal,
+        mut passes: VecDeque<Pass>,
+        max_work_units: usize,
+    ) -> Self {
         let best_run = goal.is_reached_in(start).then(Vec::new);
         if best_run.is_some() {
             passes.clear();
         }
-        Some(Self {
+        Self {
             start: start.clone(),
             goal: goal.clone(),
             passes,
             queue: VecDeque::new(),
             visited: FxHashMap::default(),
             best_run,
-            covers_every_run,
+            covers_every_run: false,
             work_units_left: max_work_units,
-        })
+        }
     }
 
     /// Returns the number of distinct states seen so far.
