@@ -126,6 +126,9 @@ pub struct SavedExperiment {
     /// The text of the model checker's verdict, if the run demonstrates that a state is reachable.
     #[serde(default, skip_serializing_if = "is_default")]
     pub verdict: Option<String>,
+    /// Whether the run is a counterexample that the model checker found by continuing another run.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_found_counterexample: bool,
 }
 
 /// Identifies the point in a lesson at which an experiment began.

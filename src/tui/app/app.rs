@@ -22,7 +22,7 @@ use super::notice::Notice;
 use super::overlay::lists::{
     delete_run_picker, erase_lesson_work_picker, replace_file_picker, saved_run_picker,
 };
-use super::overlay::{HelpScreen, Overlay, OverlayHost, SearchResult, menus};
+use super::overlay::{HelpScreen, Overlay, OverlayHost, Search, SearchResult, menus};
 use super::panel::{PanelFit, PanelSize, PanelState, PanelTab};
 use super::session::free_play::options::unsafe_settings_reminder;
 use super::session::free_play::{FreePlay, navigation};
@@ -293,8 +293,15 @@ impl App {
     }
 
     fn show_search_result(&mut self, result: SearchResult) -> UpdateResult {
-        self.notice = open::search_result(&mut self.workspace, result)?;
-        Ok(FollowUp::Nothing)
+        match result {
+            SearchResult::Reachability(result) => {
+                self.notice = open::reachability_result(&mut self.workspace, result)?;
+                Ok(FollowUp::Nothing)
+            }
+            SearchResult::Counterexample(outcome) => {
+                open::found_or_stored_counterexample(&mut self.workspace, outcome)
+            }
+        }
     }
 
     /// Clears what the previous input left on screen, runs `handler`, and then animates and saves.
@@ -304,15 +311,15 @@ impl App {
         self.is_screen_blanked = false;
         self.animator.stop();
         let before = self.session().map(StepAndFrame::of);
-        let verdict_before = self.checker_verdict_if_at_start();
+        let finding_before = self.finding_if_at_start();
 
         let result = handler(self);
 
-        // If the model checker found this run, show its verdict again on returning to the start.
-        if let Some(verdict) = self.checker_verdict_if_at_start()
-            && Some(&verdict) != verdict_before.as_ref()
+        // If the model checker found this run, show its finding again on returning to the start.
+        if let Some(finding) = self.finding_if_at_start()
+            && Some(&finding) != finding_before.as_ref()
         {
-            self.notify(verdict);
+            self.notify(finding);
         }
 
         if let Err(error) = &result {
@@ -401,7 +408,7 @@ impl App {
 
             NewSandbox => workspace.push(Session::default_sandbox()),
             NewRun => return open::new_run(workspace),
-            Counterexample => return open::counterexample(workspace),
+            Counterexample => return self.open_counterexample(),
             ReplayWithoutBug => open::replay_without_bug(workspace)?,
             OpenLesson(lesson) => return open::resumed_lesson(workspace, &lesson, Workspace::push),
             NextLesson(next) => return open::resumed_lesson(workspace, &next, Workspace::replace),
@@ -505,6 +512,21 @@ impl App {
             self.workspace.session_mut()?.set_choosing_messages_by_hand(true);
         }
         Ok(())
+    }
+
+    /// Starts a search for a counterexample that continues the run on screen. If there is no point
+    /// in searching, opens the stored counterexample.
+    fn open_counterexample(&mut self) -> UpdateResult {
+        let Some(search) = open::counterexample_search(&self.workspace)? else {
+            return open::stored_counterexample(&mut self.workspace);
+        };
+        self.overlays.open(Overlay::Search(Search::Counterexample(Box::new(search))));
+        // Most searches end in their first time slice. Run that slice now, so that the search's
+        // status line doesn't flash on screen.
+        match self.overlays.advance_search() {
+            Some(result) => self.show_search_result(result),
+            None => Ok(FollowUp::Nothing),
+        }
     }
 
     fn ask_reach_question(&mut self, question: &str) -> UpdateResult {
@@ -978,8 +1000,8 @@ impl App {
         is_playing || self.is_searching()
     }
 
-    /// Returns `true` while the model checker is answering a question, or is checking whether a
-    /// move in a task was a mistake.
+    /// Returns `true` while the model checker is answering a question, looking for a
+    /// counterexample, or checking whether a move in a task was a mistake.
     pub fn is_searching(&self) -> bool {
         if self.is_session_covered() {
             return matches!(self.overlay(), Some(Overlay::Search(_)));
@@ -1000,8 +1022,8 @@ impl App {
         is_in_lesson && self.input_device == InputDevice::Touch && self.panel.can_close()
     }
 
-    fn checker_verdict_if_at_start(&self) -> Option<String> {
-        self.session()?.free_play()?.checker_verdict_if_at_start().map(str::to_owned)
+    fn finding_if_at_start(&self) -> Option<String> {
+        self.session()?.free_play()?.finding_if_at_start().map(str::to_owned)
     }
 
     fn is_timed(&self) -> bool {

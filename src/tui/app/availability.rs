@@ -9,7 +9,7 @@ use super::input::{
     AppCommand, InputError, Menu, Move, OptionsMenuValues, TargetedCommand, Targets,
 };
 use super::session::Session;
-use super::session::free_play::{UnsafeSetting, experiment, options};
+use super::session::free_play::{BrokenRule, experiment, options};
 use super::workspace::Workspace;
 use crate::engine::sim::{
     ActionKind, CannotPreempt, Machine, World, next_client_request, pick_rival,
@@ -196,11 +196,9 @@ fn check_deviates_after_correct_start(run: &RunTree) -> Result<(), InputError> {
     Ok(())
 }
 
-/// Returns the unsafe setting whose counterexample should open. Fails if the run has neither a bug
-/// nor unsafe quorums, or if the counterexample could give away an answer or a hidden bug.
-pub(super) fn unsafe_setting_to_demonstrate(
-    workspace: &Workspace,
-) -> Result<UnsafeSetting, InputError> {
+/// Returns the rule whose counterexample should open. Fails if no rule is broken, or if a
+/// counterexample could give away an answer or a hidden bug.
+pub(super) fn rule_to_demonstrate(workspace: &Workspace) -> Result<BrokenRule, InputError> {
     let session = workspace.session()?;
     // The user may have opened this experiment from an unanswered question, so look at
     // every open session.
@@ -210,15 +208,17 @@ pub(super) fn unsafe_setting_to_demonstrate(
     if has_open_exercise || session.scene_input().view.hides_enabled_bug(context) {
         return Err(InputError::CounterexampleWouldSpoil);
     }
-    UnsafeSetting::of(session.run().get_or_replay()).ok_or(InputError::NoBug)
+    BrokenRule::latest_in(session.run().get_or_replay())
 }
 
-/// Like [`unsafe_setting_to_demonstrate`], but returns `None` if the counterexample is unavailable
-/// or is already on screen.
-pub(super) fn counterexample_to_suggest(workspace: &Workspace) -> Option<UnsafeSetting> {
-    let unsafe_setting = unsafe_setting_to_demonstrate(workspace).ok()?;
+/// Like [`rule_to_demonstrate`], but returns `None` if no counterexample is available, or if the
+/// stored one is already on screen.
+pub(super) fn counterexample_to_suggest(workspace: &Workspace) -> Option<BrokenRule> {
+    let rule = rule_to_demonstrate(workspace).ok()?;
     let play = workspace.session().ok()?.free_play();
-    (!play.is_some_and(|play| play.is_counterexample_of(unsafe_setting))).then_some(unsafe_setting)
+    let is_on_screen =
+        play.is_some_and(|play| play.is_counterexample_of(rule.stored_counterexample()));
+    (!is_on_screen).then_some(rule)
 }
 
 /// Returns the initial values of the options menu. In a lesson, changing an option opens an

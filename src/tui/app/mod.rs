@@ -22,6 +22,7 @@
 mod animation;
 mod app;
 mod availability;
+mod counterexample_search;
 mod cycle;
 mod effect;
 mod handlers;
@@ -39,6 +40,7 @@ mod session;
 mod workspace;
 
 pub use app::{App, LaunchSettings};
+pub use counterexample_search::CounterexampleSearch;
 pub use effect::{Effect, EffectOutcome};
 pub use help::{GLOSSARY, HelpPage, LEGEND};
 pub use home::{Home, HomeItem};
@@ -50,7 +52,7 @@ pub use input::{
 pub use library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveData, SaveFileKey, SavedRun};
 pub use overlay::{
     CommandLine, FaultMenu, HelpScreen, OptionsMenu, Overlay, Picker, PickerEntry,
-    ReachabilitySearch, TargetPrompt, TextInput,
+    ReachabilitySearch, Search, TargetPrompt, TextInput,
 };
 pub use panel::{PanelFit, PanelSize, PanelState, PanelTab};
 pub use session::guide::{ChoiceRow, Grade, Guide, TextPanel};

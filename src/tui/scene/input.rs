@@ -29,6 +29,9 @@ pub struct SceneInput<'a> {
     /// Whether the user has just started a new branch, by taking a step that differs from the
     /// recorded next step.
     pub has_started_branch: bool,
+    /// Whether to leave out the notes below the cluster, because they would distract from the run's
+    /// captions.
+    pub hides_notes: bool,
     /// Whether the user has turned on the preview of the outcome of `next_action`.
     pub shows_outcome: bool,
     /// What the user is picking, with the arrow keys or in a prompt.
@@ -85,6 +88,7 @@ impl<'a> SceneInput<'a> {
             is_playing: false,
             next_action: None,
             has_started_branch: false,
+            hides_notes: false,
             shows_outcome: false,
             selection: None,
             is_choosing_messages: false,

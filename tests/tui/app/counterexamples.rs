@@ -2,7 +2,8 @@
 //!
 //! `!` opens the bug menu. `B` opens the enabled bug's *counterexample*, a run that ends in the
 //! harm that the bug does, such as broken agreement. `F` replays the first faulty step without the
-//! bug.
+//! bug. These tests cover the stored counterexamples. `found_counterexamples.rs` covers those that
+//! continue the user's run.
 
 use paxoscope::engine::protocol::{Bug, BugGroup, Invariant, Slot};
 use paxoscope::engine::syntax::Scenario;
@@ -16,6 +17,13 @@ fn enabled_bugs(tui: &Tui) -> Vec<Bug> {
 
 /// Checks that the current state has the harm of `bug`, and that the screen says so.
 fn assert_shows_harm(tui: &mut Tui, bug: Bug) {
+    let caption = assert_is_harmed(tui, bug);
+    tui.shows(caption);
+}
+
+/// Checks that the current state has the harm of `bug`. Returns the words in which the stored
+/// counterexample describes that harm.
+pub(super) fn assert_is_harmed(tui: &Tui, bug: Bug) -> &'static str {
     let state = tui.run_tree().state();
     let violations = state.monitor.violations();
     let is_violated = violations
@@ -32,8 +40,8 @@ fn assert_shows_harm(tui: &mut Tui, bug: Bug) {
         Bug::HideGcSlot => (state.violates_agreement(), "because A0 didn't say"),
         _ => (state.violates_agreement(), "The logs differ because"),
     };
-    assert!(is_harmed, "{bug}");
-    tui.shows(caption);
+    assert!(is_harmed, "{bug}:\n{}", tui.text());
+    caption
 }
 
 #[test]

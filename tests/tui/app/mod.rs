@@ -8,6 +8,7 @@ mod exit_and_help_keys;
 mod faq;
 mod faults;
 mod faults_on_slides;
+mod found_counterexamples;
 mod fuzz;
 mod history;
 mod keymap;

@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 
+use super::advice::recommend_counterexample_after;
 use crate::engine::protocol::{Ballot, LeaderId};
 use crate::engine::sim::{Action, Envelope, Machine, pick_rival, plan_preemption};
-use crate::tui::app::availability::counterexample_to_suggest;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::input::targeted_commands::{
@@ -54,17 +54,18 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> UpdateResult {
 
 /// Applies `actions` to the open task, the sandbox or an experiment.
 pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> UpdateResult {
-    let injects_bug = actions.iter().any(|action| action.injected_bug().is_some());
     let session = workspace.session_mut()?;
     if session.has_open_task() {
         session.apply_in_task(actions)?;
-    } else if actions.iter().any(is_leader_crash) {
-        return workspace.change_run_with_rival(|play| apply_at_once(play, actions));
-    } else {
-        workspace.change_run_or_fork(|play| apply_at_once(play, actions))?;
+        return Ok(FollowUp::Nothing);
     }
-    let notice = "Press <kbd>B</kbd> to see a run in which this bug breaks Paxos.";
-    Ok(FollowUp::notice_if(injects_bug && counterexample_to_suggest(workspace).is_some(), notice))
+    recommend_counterexample_after(workspace, |workspace| {
+        if actions.iter().any(is_leader_crash) {
+            workspace.change_run_with_rival(|play| apply_at_once(play, actions))
+        } else {
+            workspace.change_run_or_fork(|play| apply_at_once(play, actions))
+        }
+    })
 }
 
 fn apply_at_once(play: &mut FreePlay, actions: Vec<Action>) -> UpdateResult {

@@ -3,6 +3,7 @@
 //! A function that takes a `FreePlay` is normally called through `Workspace::change_run_or_fork`,
 //! so in a lesson it acts on a copy of the page's run.
 
+mod advice;
 pub(super) mod autoplay;
 pub(super) mod interventions;
 pub(super) mod open;

@@ -4,13 +4,16 @@
 use std::sync::Arc;
 
 use crate::lesson::format::Lesson;
-use crate::tui::app::availability::unsafe_setting_to_demonstrate;
+use crate::tui::app::availability::rule_to_demonstrate;
+use crate::tui::app::counterexample_search::{CounterexampleOutcome, CounterexampleSearch};
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::notice::Notice;
-use crate::tui::app::overlay::SearchResult;
+use crate::tui::app::overlay::ReachabilityResult;
 use crate::tui::app::session::Session;
-use crate::tui::app::session::free_play::{FreePlay, experiment, options};
+use crate::tui::app::session::free_play::{
+    Finding, FreePlay, experiment, has_one_rule_to_blame, options,
+};
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::SceneInput;
 
@@ -70,10 +73,44 @@ pub(crate) fn new_run(workspace: &mut Workspace) -> UpdateResult {
     Ok(FollowUp::Notice(notice))
 }
 
-/// Opens the stored counterexample for the current bug or unsafe quorums. If that counterexample is
+/// Returns a search for a counterexample that continues the run on screen. Returns `None` if the
+/// stored counterexample should open instead.
+pub(crate) fn counterexample_search(
+    workspace: &Workspace,
+) -> Result<Option<CounterexampleSearch>, InputError> {
+    let rule = rule_to_demonstrate(workspace)?;
+    let session = workspace.session()?;
+    let run = session.run().get_or_replay();
+    let is_prepared = session.free_play().is_some_and(FreePlay::is_prepared);
+    // If several rules are broken, a found run might not involve the rule that the user was told
+    // to press `B` for.
+    if is_prepared || !rule.threatens_agreement() || !has_one_rule_to_blame(run) {
+        return Ok(None);
+    }
+    Ok(CounterexampleSearch::new(run))
+}
+
+/// Opens the counterexample that a search has found. Opens the stored one instead if the search
+/// found none, or if the run has no room for more steps.
+pub(crate) fn found_or_stored_counterexample(
+    workspace: &mut Workspace,
+    outcome: CounterexampleOutcome,
+) -> UpdateResult {
+    if let CounterexampleOutcome::Found { run, plan } = outcome
+        && let Ok(found) = workspace.session()?.read_as_free_play(|play| {
+            experiment::found_run(play, "Your run continued", &run, &plan, Finding::Counterexample)
+        })
+    {
+        workspace.push(found.into());
+        return Ok(FollowUp::notice(Finding::Counterexample.notice()));
+    }
+    stored_counterexample(workspace)
+}
+
+/// Opens the stored counterexample for the most recently broken rule. If that counterexample is
 /// already on screen, starts it over.
-pub(crate) fn counterexample(workspace: &mut Workspace) -> UpdateResult {
-    let unsafe_setting = unsafe_setting_to_demonstrate(workspace)?;
+pub(crate) fn stored_counterexample(workspace: &mut Workspace) -> UpdateResult {
+    let unsafe_setting = rule_to_demonstrate(workspace)?.stored_counterexample();
     let counterexample = experiment::counterexample(unsafe_setting)?.into();
     let on_screen = workspace.session()?.free_play();
     if on_screen.is_some_and(|play| play.is_counterexample_of(unsafe_setting)) {
@@ -82,8 +119,8 @@ pub(crate) fn counterexample(workspace: &mut Workspace) -> UpdateResult {
         workspace.push(counterexample);
     }
     Ok(FollowUp::notice(
-        "<kbd>Space</kbd> takes a step, <kbd>></kbd> goes to the next milestone, and \
-         <kbd>End</kbd> shows the outcome.",
+        "This is a stored run, not yours. <kbd>Space</kbd> takes a step. <kbd>End</kbd> shows the \
+         outcome.",
     ))
 }
 
@@ -96,18 +133,20 @@ pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputE
 
 /// Returns the model checker's verdict as a notice. If the checker found a run, also opens that
 /// run.
-pub(crate) fn search_result(
+pub(crate) fn reachability_result(
     workspace: &mut Workspace,
-    result: SearchResult,
+    result: ReachabilityResult,
 ) -> Result<Notice, InputError> {
     match result {
-        SearchResult::Run { verdict, title, run, plan } => {
+        ReachabilityResult::Run { verdict, title, run, plan } => {
             let found = workspace.session()?.read_as_free_play(|play| {
-                experiment::found_run(play, &title, &run, &plan, verdict.clone())
+                experiment::found_run(play, &title, &run, &plan, Finding::Verdict(verdict.clone()))
             })?;
             workspace.push(found.into());
             Ok(Notice::new(verdict))
         }
-        SearchResult::Answer { text, votes } => Ok(Notice::with_unreachable_votes(text, votes)),
+        ReachabilityResult::Answer { text, votes } => {
+            Ok(Notice::with_unreachable_votes(text, votes))
+        }
     }
 }

@@ -1,9 +1,10 @@
 //! Applies the settings that the user has confirmed in the options menu.
 
-use crate::tui::app::availability::{current_options, unsafe_setting_to_demonstrate};
+use super::advice::{recommend_counterexample_after, with_advice};
+use crate::tui::app::availability::current_options;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::OptionsMenuValues;
-use crate::tui::app::session::free_play::{FreePlay, UnsafeSetting, options, what_if};
+use crate::tui::app::session::free_play::{FreePlay, options, what_if};
 use crate::tui::app::workspace::Workspace;
 
 /// Applies `values` to the run. The cluster and the quorum sizes can't change in the middle of a
@@ -15,22 +16,17 @@ pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> Up
     }
     if !values.differs_in_cluster_or_quorums(&current) {
         let change = |play: &mut FreePlay| options::apply(play, values).map(|()| FollowUp::Nothing);
-        if values.is_timed {
-            return workspace.change_run_with_rival(change);
-        }
-        return workspace.change_run_or_fork(change);
+        return recommend_counterexample_after(workspace, |workspace| {
+            if values.is_timed {
+                workspace.change_run_with_rival(change)
+            } else {
+                workspace.change_run_or_fork(change)
+            }
+        });
     }
     let starts_afresh = workspace.session()?.run().get_or_replay().is_timed_anywhere();
     let replay = workspace.change_run_or_fork(|play| what_if::replay(play, values))?;
     workspace.replace_with_what_if(replay.into());
-    if starts_afresh {
-        return Ok(FollowUp::notice(
-            "A timed run can't be replayed in another cluster, so a new run has started.",
-        ));
-    }
-    let is_unsafe =
-        matches!(unsafe_setting_to_demonstrate(workspace), Ok(UnsafeSetting::UnsafeQuorums));
-    let notice =
-        "Press <kbd>B</kbd> to see how such quorums break Paxos, or <kbd>o</kbd> to change them.";
-    Ok(FollowUp::notice_if(is_unsafe, notice))
+    let notice = "A timed run can't be replayed in another cluster, so a new run has started.";
+    Ok(with_advice(FollowUp::notice_if(starts_afresh, notice), workspace))
 }

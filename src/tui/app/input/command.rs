@@ -102,8 +102,8 @@ pub enum AppCommand {
     Search(DescribedGoal),
     /// Replay the run with all bugs disabled, from the first step that a bug affected.
     ReplayWithoutBug,
-    /// Open the counterexample for the most recently enabled bug. If no bug is on, open the
-    /// counterexample for unsafe quorums.
+    /// Open a counterexample for the most recently broken rule. If possible, the counterexample
+    /// continues the run on screen.
     Counterexample,
 
     /// Show the next panel.

@@ -99,7 +99,15 @@ pub(crate) enum InputError {
         "No bug is on. Press <kbd>!</kbd> to turn one on, and then <kbd>B</kbd> to see what it \
          breaks."
     )]
-    NoBug,
+    NoBrokenRule,
+    #[error("The rule that this run broke is back in force. Break it again to use <kbd>B</kbd>.")]
+    RuleIsRestored,
+    #[error("The wiped disk was empty, so nothing was lost. Wipe one that holds a vote.")]
+    WipedDiskWasEmpty,
+    #[error(
+        "<kbd>B</kbd> has no run for a replica's storage. Crash and restart one to see the effect."
+    )]
+    NoCounterexampleForReplica,
     #[error(
         "A reconfiguration needs a running client, and either a standby to add or an acceptor to \
          remove."

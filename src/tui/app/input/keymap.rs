@@ -92,7 +92,7 @@ const OTHER_BINDINGS: &[KeyBinding] = {
         bind(Char('='),     AppCommand::Faster,             Play,     "faster",         ""),
         bind(Char('-'),     AppCommand::Slower,             Play,     "slower",         "slower"),
         bind(Char('t'),     AppCommand::Timed,              Play,     "timed",          "timed mode"),
-        bind(Char('B'),     AppCommand::Counterexample,     Play,     "break",          "what a bug breaks"),
+        bind(Char('B'),     AppCommand::Counterexample,     Play,     "break",          "make a run go wrong"),
         bind(Char('h'),     AppCommand::Heal,               Network,  "heal",           "heal all links"),
         bind(Char('s'),     Open(Menu::Submit),             Protocol, "submit",         "submit a command"),
         bind(Char('v'),     AppCommand::StartRivalCommands, Leaders,  "rivals",         "rival commands"),

@@ -13,7 +13,12 @@ use crate::tui::scene::{Remedy, explain_stall};
 
 pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
     let mut hints = navigation_hints(play);
-    hints.push(KeyHint::new(AppCommand::Counterexample));
+    hints.push(if play.is_prepared() {
+        // `B` doesn't continue a prepared run, but leaves it for the stored counterexample.
+        KeyHint::labeled(AppCommand::Counterexample, "other run")
+    } else {
+        KeyHint::new(AppCommand::Counterexample)
+    });
     hints.extend(repair_commands().map(KeyHint::new));
     if play.is_finished_experiment() && !play.is_playing() {
         // The experiment has no steps left, so offer "leave". Put it first, because a phone shows

@@ -1,7 +1,7 @@
 //! Holds the open [`Overlay`], and the state that outlives an overlay, such as the command history.
 
 use super::picker::PickerPosition;
-use super::reachability_search::SearchResult;
+use super::search::SearchResult;
 use super::{CommandLine, LinePurpose, Overlay, Picker};
 use crate::engine::sim::State;
 use crate::tui::app::input::{AppCommand, ClickTarget, InputDevice, InputError, Key, KeyHint};

@@ -5,7 +5,7 @@ use super::lists::jump::jump_picker;
 use super::lists::{bug_picker, lesson_picker, pseudocode_line_picker, saved_run_picker};
 use super::{
     CommandLine, FaultMenu, HelpScreen, LinePurpose, OptionsMenu, Overlay, ReachabilitySearch,
-    TargetPrompt,
+    Search, TargetPrompt,
 };
 use crate::engine::sim::next_client_request;
 use crate::engine::syntax::example_reach_query;
@@ -102,7 +102,7 @@ pub(crate) fn search_overlay(
         return Err(InputError::SearchWouldSpoil);
     }
     let search = ReachabilitySearch::new(goal, run_view.run.get_or_replay())?;
-    Ok(Overlay::Search(Box::new(search)))
+    Ok(Overlay::Search(Search::Reachability(Box::new(search))))
 }
 
 fn faq_overlay(workspace: &Workspace) -> Overlay {

@@ -11,6 +11,7 @@ mod options;
 mod picker;
 mod ranking;
 mod reachability_search;
+mod search;
 mod target_prompt;
 mod text_input;
 
@@ -25,7 +26,9 @@ pub(super) use host::OverlayHost;
 pub use options::OptionsMenu;
 pub use picker::{Picker, PickerEntry};
 pub use reachability_search::ReachabilitySearch;
-pub(super) use reachability_search::{SearchResult, suggested_goals};
+pub(super) use reachability_search::{ReachabilityResult, suggested_goals};
+pub use search::Search;
+pub(super) use search::SearchResult;
 pub use target_prompt::TargetPrompt;
 pub use text_input::TextInput;
 
@@ -50,8 +53,8 @@ pub enum Overlay {
     CommandLine(Box<CommandLine>),
     /// The options menu.
     Options(Box<OptionsMenu>),
-    /// A "Can it happen that…?" search.
-    Search(Box<ReachabilitySearch>),
+    /// A search by the model checker.
+    Search(Search),
 }
 
 impl From<HelpScreen> for Overlay {

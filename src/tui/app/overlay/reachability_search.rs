@@ -35,7 +35,7 @@ pub struct ReachabilitySearch {
 }
 
 /// The result of a [`ReachabilitySearch`].
-pub(crate) enum SearchResult {
+pub(crate) enum ReachabilityResult {
     /// The goal is reachable: the steps of `plan` lead to it from the current state of `run`.
     Run { verdict: String, title: String, run: Box<RunTree>, plan: Plan },
     /// There is no run to show. `text` contains the question and the verdict. If the verdict is a
@@ -75,7 +75,7 @@ impl ReachabilitySearch {
     }
 
     /// Runs the search for one time slice, and returns the result if the search has ended.
-    pub(crate) fn run_time_slice(&mut self) -> Option<SearchResult> {
+    pub(crate) fn run_time_slice(&mut self) -> Option<ReachabilityResult> {
         let mut verdict = self.check.advance(SEARCH_STEPS_PER_TIME_SLICE)?;
         if let Verdict::Yes(actions) = &mut verdict {
             self.substitute_clearer_run(actions);
@@ -91,7 +91,10 @@ impl ReachabilitySearch {
             }
             _ => None,
         };
-        Some(SearchResult::Answer { text: format!("{}\n{}", self.question(), text.summary), votes })
+        Some(ReachabilityResult::Answer {
+            text: format!("{}\n{}", self.question(), text.summary),
+            votes,
+        })
     }
 
     /// If possible, replaces `actions` with a run in which each command has its own leader. Such a
@@ -149,7 +152,7 @@ impl ReachabilitySearch {
         }
     }
 
-    fn result_with_run(&self, actions: Vec<Action>, verdict: VerdictText) -> SearchResult {
+    fn result_with_run(&self, actions: Vec<Action>, verdict: VerdictText) -> ReachabilityResult {
         let goal = &self.described_goal.text;
         // The verdict may have a line for each ballot, but it disappears once the user takes a
         // step. Repeat each of those lines as a caption on the matching step.
@@ -170,7 +173,7 @@ impl ReachabilitySearch {
             None => format!("Run in which {goal}"),
         };
         let lines = verdict.ballot_lines.into_iter().map(|(_, line)| line);
-        SearchResult::Run {
+        ReachabilityResult::Run {
             verdict: chain!([verdict.summary], lines, verdict.conclusions).join("\n"),
             title,
             run: Box::new(self.run.clone()),

@@ -3,7 +3,7 @@
 //!
 //! An experiment's [`Visibility`] holds what the screen shows, and also the [`Origin`] of the run.
 
-use super::origin::Origin;
+use super::origin::{Finding, Origin};
 use super::visibility::Visibility;
 use super::{FreePlay, UnsafeSetting};
 use crate::engine::narration::{HideableConcept, ViewItem, ViewOptions};
@@ -35,7 +35,7 @@ pub(crate) fn from_lesson_frame(frame: &LessonFrame, run: &RunTree) -> FreePlay 
         start: run.step_number(),
         frame: Box::new(frame.clone()),
         keeps_page_layout: !looks_like_sandbox,
-        verdict: None,
+        finding: None,
     };
     let mut visibility = Visibility::new(view, origin);
     let shows_process = run.world().cluster().processes().any(|id| frame.view.shows_process(id));
@@ -70,8 +70,8 @@ fn prepared(
     Ok(experiment)
 }
 
-/// Creates a prepared run from a result of the model checker. `source` is where the user asked the
-/// question, and `plan` leads from the current state of `run` to the goal.
+/// Creates a prepared run from a result of the model checker. `source` is where the user started
+/// the search, and `plan` leads from the current state of `run` to the goal.
 ///
 /// If `source` comes from a lesson's page, the new run may keep that page's layout. For that,
 /// `source` must show the cluster, and `run` must continue from the current step of `source`.
@@ -80,24 +80,24 @@ pub(crate) fn found_run(
     title: &str,
     run: &RunTree,
     plan: &Plan,
-    verdict: String,
+    finding: Finding,
 ) -> Result<FreePlay, InputError> {
-    let (start, verdict) = (run.step_number(), Some(verdict));
+    let (start, finding) = (run.step_number(), Some(finding));
     let goes_on_from_source =
         run.setup() == source.run().setup() && start == source.run().step_number();
     let shows_cluster = matches!(main_content(&source.scene_input()), MainContent::Cluster);
     let origin = match source.origin().clone() {
         Origin::Page { frame, keeps_page_layout, .. } if goes_on_from_source && shows_cluster => {
-            Origin::Page { start, frame, keeps_page_layout, verdict }
+            Origin::Page { start, frame, keeps_page_layout, finding }
         }
         Origin::Page { .. } | Origin::Sandbox { .. } | Origin::Prepared { .. } => {
-            Origin::Prepared { start, unsafe_setting: None, verdict }
+            Origin::Prepared { start, unsafe_setting: None, finding }
         }
     };
     prepared(title, run, Visibility::new(source.view().clone(), origin), plan)
 }
 
-/// Opens the counterexample of `unsafe_setting`, paused before its first step.
+/// Opens the stored counterexample of `unsafe_setting`, paused before its first step.
 pub(crate) fn counterexample(unsafe_setting: UnsafeSetting) -> Result<FreePlay, FileError> {
     let (title, text) = (&unsafe_setting.title(), unsafe_setting.counterexample());
     let scenario = Scenario::parse(title, text)?;
@@ -108,7 +108,7 @@ pub(crate) fn counterexample(unsafe_setting: UnsafeSetting) -> Result<FreePlay, 
     let origin = Origin::Prepared {
         start: run.step_number(),
         unsafe_setting: Some(unsafe_setting),
-        verdict: None,
+        finding: None,
     };
     Ok(FreePlay::new(title, run, Visibility::new(ViewOptions::default(), origin)))
 }
@@ -125,7 +125,7 @@ pub(crate) fn replay_without_bug(
     let mut view = view.clone();
     view.reveal_everything();
     let origin =
-        Origin::Prepared { start: replay.run.step_number(), unsafe_setting: None, verdict: None };
+        Origin::Prepared { start: replay.run.step_number(), unsafe_setting: None, finding: None };
     prepared("Replay without the bug", &replay.run, Visibility::new(view, origin), &plan)
 }
 

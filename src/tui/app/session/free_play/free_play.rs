@@ -5,7 +5,7 @@ use std::time::Duration;
 use itertools::chain;
 
 use super::autoplay::Autoplay;
-use super::origin::Origin;
+use super::origin::{Finding, Origin};
 use super::stepper::Stepper;
 use super::unsafe_setting::UnsafeSetting;
 use super::visibility::Visibility;
@@ -86,6 +86,7 @@ impl FreePlay {
             now: self.virtual_time(),
             next_action: self.next_action(),
             has_started_branch: self.stepper.has_started_branch(),
+            hides_notes: self.is_showing_found_counterexample(),
             ..SceneInput::new(self.run(), self.view())
         }
     }
@@ -201,19 +202,27 @@ impl FreePlay {
 
     /// Returns `true` if the program has prepared the run's steps, as in a counterexample.
     pub(crate) fn is_prepared(&self) -> bool {
-        matches!(self.origin(), Origin::Prepared { .. }) || self.origin().verdict().is_some()
+        matches!(self.origin(), Origin::Prepared { .. }) || self.origin().finding().is_some()
     }
 
     pub(crate) fn is_at_experiment_start(&self) -> bool {
         self.is_experiment() && self.run().step_number() <= self.first_step()
     }
 
-    /// If the model checker found this run, returns its verdict, but only while the run is at its
-    /// start.
-    pub(crate) fn checker_verdict_if_at_start(&self) -> Option<&str> {
-        self.origin().verdict().filter(|_| self.is_at_experiment_start())
+    /// If the model checker found this run, returns the notice that says what the run shows, but
+    /// only while the run is at its start.
+    pub(crate) fn finding_if_at_start(&self) -> Option<&str> {
+        self.origin().finding().filter(|_| self.is_at_experiment_start()).map(Finding::notice)
     }
 
+    /// Returns `true` if this is a found counterexample, and the user has not gone beyond its
+    /// steps. The last of those steps always has a caption.
+    fn is_showing_found_counterexample(&self) -> bool {
+        let is_recorded = self.run().steps_ahead() > 0 || self.run().caption().is_some();
+        is_recorded && self.origin().finding() == Some(&Finding::Counterexample)
+    }
+
+    /// Returns `true` if this run is the stored counterexample of `unsafe_setting`.
     pub(crate) fn is_counterexample_of(&self, unsafe_setting: UnsafeSetting) -> bool {
         matches!(self.origin(), Origin::Prepared { unsafe_setting: Some(own), .. } if *own == unsafe_setting)
     }

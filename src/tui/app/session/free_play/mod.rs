@@ -14,6 +14,7 @@
 //! plain functions that operate on a `FreePlay`.
 
 mod autoplay;
+mod broken_rule;
 pub(crate) mod experiment;
 mod free_play;
 pub(crate) mod navigation;
@@ -27,5 +28,7 @@ pub(crate) mod what_if;
 mod what_if_caption;
 
 pub(crate) use autoplay::AutoplaySpeed;
+pub(crate) use broken_rule::{BrokenRule, has_one_rule_to_blame};
 pub(crate) use free_play::FreePlay;
+pub(crate) use origin::Finding;
 pub(crate) use unsafe_setting::UnsafeSetting;

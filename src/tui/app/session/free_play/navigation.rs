@@ -61,8 +61,8 @@ fn make_move(play: &mut FreePlay, movement: Move) -> Result<Option<String>, Inpu
             play.navigate(|run| _ = run.back());
         }
         Move::First => {
-            if let Some(verdict) = play.checker_verdict_if_at_start() {
-                return Ok(Some(verdict.to_owned()));
+            if let Some(finding) = play.finding_if_at_start() {
+                return Ok(Some(finding.to_owned()));
             }
             if play.run().step_number() <= play.home_step() {
                 return Err(InputError::AtFirstStep);

@@ -114,7 +114,7 @@ pub(super) fn run_without_steps(
     let mut new = match play.origin().frame() {
         Some(frame) => {
             let frame = Box::new(LessonFrame { first_step_of_page: 1, ..frame.clone() });
-            let origin = Origin::Page { start: 0, frame, keeps_page_layout: false, verdict: None };
+            let origin = Origin::Page { start: 0, frame, keeps_page_layout: false, finding: None };
             FreePlay::new("Experiment", run, Visibility::new(ViewOptions::default(), origin))
         }
         None => FreePlay::sandbox(DEFAULT_RUN_TITLE, run),

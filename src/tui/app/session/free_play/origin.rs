@@ -20,17 +20,39 @@ pub(super) enum Origin {
         frame: Box<LessonFrame>,
         /// Whether the screen is still laid out like the page, which may hide some processes.
         keeps_page_layout: bool,
-        /// If the model checker found the steps after `start`, the text of its verdict.
-        verdict: Option<String>,
+        /// If the model checker found the steps after `start`, what they show.
+        finding: Option<Finding>,
     },
     /// An experiment whose steps the program has worked out, such as a counterexample.
     Prepared {
         start: u32,
         /// If the run is a stored counterexample, the bug or unsafe quorums that it demonstrates.
         unsafe_setting: Option<UnsafeSetting>,
-        /// If the model checker found the run, the text of its verdict.
-        verdict: Option<String>,
+        /// If the model checker found the run, what the run shows.
+        finding: Option<Finding>,
     },
+}
+
+/// What a run that the model checker has found shows.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) enum Finding {
+    /// The answer to the user's question is "Yes". This holds the text of that verdict.
+    Verdict(String),
+    /// The user's own run can break agreement, because it has broken a rule of Paxos.
+    Counterexample,
+}
+
+impl Finding {
+    /// Returns the notice to show at the start of the run.
+    pub(crate) fn notice(&self) -> &str {
+        match self {
+            Self::Verdict(text) => text,
+            Self::Counterexample => {
+                "Your own run goes on from here. <kbd>Space</kbd> takes a step. <kbd>End</kbd> \
+                 shows the outcome."
+            }
+        }
+    }
 }
 
 impl Origin {
@@ -57,9 +79,9 @@ impl Origin {
         }
     }
 
-    pub(super) fn verdict(&self) -> Option<&str> {
+    pub(super) const fn finding(&self) -> Option<&Finding> {
         match self {
-            Self::Page { verdict, .. } | Self::Prepared { verdict, .. } => verdict.as_deref(),
+            Self::Page { finding, .. } | Self::Prepared { finding, .. } => finding.as_ref(),
             Self::Sandbox { .. } => None,
         }
     }
@@ -78,7 +100,7 @@ impl Origin {
     }
 
     /// Updates the stored step numbers to match `replay`, which may have added or dropped steps.
-    /// Also clears `verdict` and `unsafe_setting`, because they apply only to the original run.
+    /// Also clears `finding` and `unsafe_setting`, because they apply only to the original run.
     pub(super) fn renumber_steps_for(&mut self, replay: &Replay) {
         let end = replay.run.step_number();
         let renumber = |step: u32| match replay.length_before_each_step.get(step as usize) {
@@ -89,10 +111,10 @@ impl Origin {
             Self::Sandbox { .. } => {}
             Self::Prepared { start, .. } => {
                 *self =
-                    Self::Prepared { start: renumber(*start), unsafe_setting: None, verdict: None }
+                    Self::Prepared { start: renumber(*start), unsafe_setting: None, finding: None }
             }
-            Self::Page { start, frame, verdict, .. } => {
-                *verdict = None;
+            Self::Page { start, frame, finding, .. } => {
+                *finding = None;
                 *start = renumber(*start);
                 frame.first_step_of_page = renumber(frame.first_step_of_page - 1) + 1;
             }

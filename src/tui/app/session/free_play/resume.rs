@@ -3,7 +3,7 @@
 //! includes the visible fields and, if the experiment began in a lesson, the page.
 
 use super::FreePlay;
-use super::origin::Origin;
+use super::origin::{Finding, Origin};
 use super::visibility::Visibility;
 use crate::engine::narration::{ViewOptions, summarize_step};
 use crate::engine::syntax::{Autosave, SavedExperiment, SavedFrame};
@@ -28,7 +28,11 @@ fn saved_experiment(play: &FreePlay, start: u32) -> SavedExperiment {
     SavedExperiment {
         start,
         is_prepared: play.is_prepared(),
-        verdict: play.origin().verdict().map(str::to_owned),
+        verdict: match play.origin().finding() {
+            Some(Finding::Verdict(text)) => Some(text.clone()),
+            Some(Finding::Counterexample) | None => None,
+        },
+        is_found_counterexample: play.origin().finding() == Some(&Finding::Counterexample),
         shows: play.view().visible.iter().map(ToString::to_string).collect(),
         hides: play.view().hidden_messages.iter().map(|kind| kind.name().to_owned()).collect(),
         origin: play.origin().frame().map(|frame| SavedFrame {
@@ -60,10 +64,17 @@ pub(crate) fn restore(
         origin = find_page_origin(experiment, start, library).unwrap_or(Origin::Prepared {
             start,
             unsafe_setting: None,
-            verdict: experiment.verdict.clone(),
+            finding: saved_finding(experiment),
         });
     }
     FreePlay::new(title, run, Visibility::new(view, origin))
+}
+
+fn saved_finding(experiment: &SavedExperiment) -> Option<Finding> {
+    if experiment.is_found_counterexample {
+        return Some(Finding::Counterexample);
+    }
+    experiment.verdict.clone().map(Finding::Verdict)
 }
 
 /// Finds the page and the [`LessonFrame`] on which a saved experiment began. If an edit to the page
@@ -84,6 +95,6 @@ fn find_page_origin(
         start,
         frame,
         keeps_page_layout: !saved.uses_sandbox_layout,
-        verdict: experiment.verdict.clone(),
+        finding: saved_finding(experiment),
     })
 }

@@ -1,0 +1,340 @@
+//! `B` continues the run on screen until agreement is broken, if the model checker finds a short
+//! way to do that. Otherwise it opens a stored counterexample, which `counterexamples.rs` covers.
+
+use itertools::{Itertools, iproduct};
+use paxoscope::engine::protocol::{Bug, Cluster, Slot};
+use paxoscope::engine::sim::{Action, ActionKind, Step};
+use paxoscope::engine::syntax::format_action;
+use paxoscope::engine::timeline::RunTree;
+use paxoscope::tui::app::{Key, Overlay};
+
+use super::counterexamples::assert_is_harmed;
+use crate::common::random_run::Schedule;
+use crate::common::screen::Tui;
+use crate::tui::fixtures::{sandbox, slide};
+use crate::{assert_default_seeds_cover, sample_in_debug_build, scaled_case_count, seeds};
+
+const FOUND_NOTICE: &str = "Your own run goes on from here.";
+const STORED_NOTICE: &str = "This is a stored run, not yours.";
+
+/// A way to break a rule of Paxos.
+#[derive(Clone, Copy, Debug)]
+enum Breach {
+    Bug(Bug),
+    /// Keys that shrink a quorum in the options menu.
+    Quorum(&'static str),
+    /// Actions for the command line, and the bug that does the same harm.
+    Storage(&'static str, Bug),
+}
+
+impl Breach {
+    fn all() -> Vec<Self> {
+        let others = [
+            Self::Quorum("o down left enter"),
+            Self::Quorum("o down down left enter"),
+            Self::Storage("wipe A0", Bug::Amnesia),
+            Self::Storage("option stable -acceptor.accepted", Bug::ForgetAccepted),
+            Self::Storage("option stable -acceptor.ballot_num", Bug::ForgetBallot),
+            Self::Storage("option stable -leader.ballot_num", Bug::ReuseBallot),
+        ];
+        Bug::ALL.iter().copied().map(Self::Bug).chain(others).collect()
+    }
+
+    fn commit(self, tui: &mut Tui) {
+        match self {
+            Self::Bug(bug) => tui.apply(&format!("option bugs +{bug}")),
+            Self::Quorum(keys) => tui.press(keys),
+            Self::Storage(actions, _) => tui.apply(actions),
+        };
+    }
+
+    const fn bug_with_same_harm(self) -> Bug {
+        match self {
+            Self::Bug(bug) | Self::Storage(_, bug) => bug,
+            Self::Quorum(_) => Bug::HalfQuorum,
+        }
+    }
+}
+
+/// Presses `B` and `End`, and checks the run that opens. Returns `true` if it is a found run.
+fn check_counterexample(tui: &mut Tui, breach: Breach) -> bool {
+    let own_run = tui.run_tree().clone();
+    tui.press("B");
+    let is_found = tui.app.notice().unwrap().starts_with(FOUND_NOTICE);
+    if is_found {
+        assert_eq!(tui.run_tree().setup(), own_run.setup());
+        assert_eq!(tui.run_tree().actions(), own_run.actions());
+    } else {
+        tui.shows(STORED_NOTICE);
+    }
+    assert_is_harmed(tui.press("end"), breach.bug_with_same_harm());
+    if is_found {
+        check_found_steps(tui.run_tree(), &own_run, breach);
+    }
+    is_found
+}
+
+/// Checks the steps and captions that `found`, which is at its last step, adds to `own_run`.
+fn check_found_steps(found: &RunTree, own_run: &RunTree, breach: Breach) {
+    let numbers = own_run.step_number() + 1..=found.step_number();
+    let caption = |number| found.caption_at_node(found.node_at_step(number).unwrap());
+    let steps: Vec<(&Step, &str)> = numbers
+        .map(|number| (found.step_at(number).unwrap(), caption(number).unwrap_or_default()))
+        .collect();
+    let captions = steps.iter().map(|(_, caption)| caption).collect_vec();
+
+    let slot = own_run.history().last_used_slot().unwrap();
+    let history = found.history();
+    let chosen = history.chosen_commands_in_slot(slot).count();
+    assert!(chosen.max(history.decided_commands_in_slot(slot).count()) > 1, "{breach:?}");
+    let violation = steps.iter().position(|(step, _)| step.after.violates_agreement()).unwrap();
+    assert!(violation < 12, "{breach:?}");
+    assert!(
+        steps[violation + 1..].iter().all(|(step, _)| step.action.kind() == ActionKind::Deliver)
+    );
+
+    let label = if matches!(breach, Breach::Bug(_)) { "The bug: " } else { "The flaw: " };
+    let first_faulty = steps.iter().position(|(step, _)| step.replay_without_bugs().is_some());
+    let marked = captions.iter().positions(|caption| caption.starts_with(label));
+    assert_eq!(marked.collect_vec(), Vec::from_iter(first_faulty), "{captions:?}");
+    for (step, caption) in &steps {
+        assert!(!matches!(step.action, Action::Propose(_)) || !caption.is_empty());
+    }
+
+    let replicas = found.world().replicas().iter().map(|replica| &replica.state);
+    let performers = replicas.filter(|replica| replica.slot_out > slot);
+    let logs_differ = !performers.map(|replica| replica.decisions.get(&slot)).all_equal();
+    let outcome =
+        if logs_differ { "The logs differ because" } else { "Agreement is broken because" };
+    assert!(found.caption().unwrap().contains(outcome), "{captions:?}");
+}
+
+/// Returns the captions from the current step to the end of the run.
+fn captions_ahead(tui: &Tui) -> Vec<String> {
+    let mut run = tui.run_tree().clone();
+    let mut captions = Vec::new();
+    while run.forward() {
+        captions.extend(run.caption().map(str::to_owned));
+    }
+    captions
+}
+
+fn chosen_commands(tui: &Tui, slot: u32) -> Vec<String> {
+    let chosen = tui.run_tree().history().chosen_commands_in_slot(Slot(slot));
+    chosen.map(|(command, _)| command.to_string()).collect()
+}
+
+#[test]
+fn every_broken_rule_shows_its_harm_on_the_slides() {
+    let mut found_count = 0;
+    let cases = iproduct!(Breach::all(), [20, 23, 31, 32, 33, 36, 37, 38]);
+    for (breach, number) in sample_in_debug_build(cases) {
+        let mut tui = slide(number, 1);
+        breach.commit(&mut tui);
+        tui.shows("Press B to see").shows("[B] break");
+        if check_counterexample(&mut tui, breach) {
+            found_count += 1;
+            tui.press("home");
+            for caption in captions_ahead(&tui) {
+                assert!(caption.len() <= 78, "{breach:?} on slide {number}: {caption}");
+            }
+        }
+    }
+    assert!(found_count > 0);
+}
+
+#[test]
+fn every_broken_rule_shows_its_harm_after_random_steps() {
+    let breaches = Breach::all();
+    let mut found_count = 0;
+    for seed in seeds(scaled_case_count(150)) {
+        let mut tui = slide([20, 29, 32, 38][seed as usize % 4], 1);
+        let mut schedule = Schedule::new(seed, Schedule::FAULTS);
+        let breach = breaches[seed as usize % breaches.len()];
+        breach.commit(&mut tui);
+        for _ in 0..seed % 11 {
+            let line = format_action(&schedule.next(tui.world()).unwrap(), tui.world());
+            tui.enter(":", &line);
+        }
+        found_count += usize::from(check_counterexample(&mut tui, breach));
+    }
+    assert_default_seeds_cover(found_count > 0, found_count);
+}
+
+#[test]
+fn lost_vote_lets_a_second_command_be_chosen_on_the_slide_about_stable_storage() {
+    let mut wiped = slide(38, 1);
+    wiped.press("f w A 0").shows("Press B to see how a wiped disk breaks Paxos.");
+    let mut not_stored = slide(38, 1);
+    not_stored.press("o").press_until("down", 40, |tui| {
+        tui.text().lines().any(|line| line.contains('▸') && line.contains("accepted"))
+    });
+    not_stored.press("right enter").shows("why acceptor.accepted must be in stable storage");
+    // The slide's second frame wipes A0 itself.
+    for mut tui in [wiped, not_stored, slide(38, 2)] {
+        tui.press("B").shows(FOUND_NOTICE).press("end");
+        assert_eq!(chosen_commands(&tui, 1), ["A", "B"]);
+        tui.shows("Agreement is broken because A0 forgot its vote for A, and so didn't tell L1.");
+    }
+}
+
+#[test]
+fn p2a_that_the_slide_rejects_does_the_harm_if_acceptors_accept_lower_ballots() {
+    let mut tui = slide(20, 1);
+    let p2a = tui.world().deliverable_messages().exactly_one().ok().unwrap().clone();
+    tui.apply("option bugs +accept_lower").press("B");
+    tui.press_until("space", 5, |tui| tui.run_tree().caption().is_some());
+    tui.shows("The bug: A0 votes for B in ballot 0.0, although its ballot_num is 0.1.");
+    assert_eq!(tui.run_tree().last_action(), Some(&Action::Deliver(p2a)));
+    tui.press("end").shows("because A0 broke its promise to L1 and voted for B.");
+}
+
+#[test]
+fn captions_name_the_mistake_and_the_cause() {
+    #[rustfmt::skip]
+    let cases = [
+        (32, "commander_quorum1", "L0 decides A without the votes of a majority", "L0 and L1 decided without the votes of a majority"),
+        (33, "rejection_is_vote", "L0 counts A1's rejection as a vote", "decided without the votes of a majority"),
+        (32, "no_tiebreak", "L1 uses ballot 0.0, which belongs to L0", "L0 and L1 proposed different commands in ballot 0.0"),
+        (32, "reuse_ballot", "L0 restarts, and no longer knows which ballots", "L0 proposed different commands in ballot 0.0"),
+        (37, "overwrite_proposal", "L0 is asked to propose B for slot 1, and lets it replace A", "L0 proposed different commands"),
+        (38, "scout_quorum1", "L1 is elected without the promises of a majority", "L1 was elected without the promises of a majority"),
+        (38, "amnesia", "A0 restarts without its promise and without its vote for A", "A0 forgot its vote for A"),
+        (38, "promise_forgets", "A0 discards its vote for A", "A0 forgot its vote for A"),
+        (38, "hide_accepted", "A0 doesn't tell L1 about its vote for A", "A0 didn't tell L1 about its vote for A"),
+        (38, "ignore_pvalues", "L1 proposes B, although the reported votes require A", "L1 ignored the vote for A that A1 reported"),
+        (36, "ignore_pvalues", "L1 ignores the reported vote for A", "L1 ignored the vote for A that A1 reported"),
+    ];
+    for (number, bug, mistake, cause) in cases {
+        let mut tui = slide(number, 1);
+        tui.apply(&format!("option bugs +{bug}")).press("B").shows(FOUND_NOTICE);
+        let captions = captions_ahead(&tui);
+        let mistake = format!("The bug: {mistake}");
+        assert!(captions.iter().any(|caption| caption.starts_with(&mistake)), "{captions:?}");
+        tui.press("end").has_caption(cause);
+    }
+    slide(38, 1).press("o down left enter B end").has_caption("included nobody who voted for A");
+}
+
+#[test]
+fn found_run_ends_with_different_logs_if_deliveries_are_enough() {
+    let mut tui = slide(32, 1);
+    tui.apply("option bugs +commander_quorum1").press("B end");
+    tui.shows("R0 has A, but R1 has B.").shows("The logs differ because");
+    tui.shows("[F] fix").press("F end").shows("The rule: a majority must accept in one ballot.");
+}
+
+#[test]
+fn command_that_a_leader_is_handed_is_introduced() {
+    let mut tui = slide(36, 1);
+    tui.press("f w A 0 B");
+    assert!(captions_ahead(&tui).contains(&"Suppose that L1 wants B in slot 1.".to_owned()));
+}
+
+#[test]
+fn cause_is_about_the_last_used_slot_although_a_wipe_erases_every_slot() {
+    let mut tui = slide(38, 1);
+    tui.apply("propose L0 2 C; propose L1 2 D; drop L0>A2; deliver all; wipe A0");
+    tui.press("B end").shows("C and D chosen for slot 2").has_caption("A0 forgot its vote for C");
+}
+
+#[test]
+fn found_run_continues_a_timed_run_and_a_run_with_colocated_roles() {
+    let mut timed = slide(32, 1);
+    timed.press("t");
+    let mut colocated = Tui::sandbox(Cluster::new_colocated(3, 1));
+    colocated.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1");
+    for mut tui in [timed, colocated] {
+        let breach = Breach::Bug(Bug::ForgetAccepted);
+        breach.commit(&mut tui);
+        assert!(check_counterexample(&mut tui, breach));
+    }
+}
+
+#[test]
+fn second_press_opens_the_stored_run_even_after_the_found_run_is_reopened() {
+    let mut tui = slide(38, 1);
+    tui.press("f w A 0 B space").reopen();
+    tui.press("home").shows(FOUND_NOTICE).shows("[B] other run");
+    tui.press("B").shows(STORED_NOTICE);
+    assert_eq!(tui.app.heading().title, "Counterexample: amnesia");
+}
+
+#[test]
+fn escape_cancels_the_search() {
+    let mut tui = slide(38, 1);
+    tui.apply("option bugs +stale_p2b");
+    _ = tui.app.handle_key(Key::Char('B'));
+    assert!(matches!(tui.app.overlay(), Some(Overlay::Search(_))));
+    tui.shows("Searching for a way to break agreement in slot 1").press("esc");
+    assert!(tui.app.overlay().is_none());
+    assert_eq!(tui.session_count(), 2);
+}
+
+#[test]
+fn stored_run_of_the_latest_rule_opens_if_another_rule_could_be_to_blame() {
+    for earlier in [
+        "option bugs +ignore_pvalues",
+        "wipe A0",
+        "option stable -replica.slot_out",
+        "option bugs +ignore_pvalues; elect L1; phase1 L1 A0 A1; option bugs -ignore_pvalues",
+    ] {
+        let mut tui = slide(38, 1);
+        tui.apply(earlier).apply("option bugs +forget_accepted").shows("the bug forget_accepted");
+        tui.press("B").shows(STORED_NOTICE);
+        assert_eq!(tui.app.heading().title, "Counterexample: forget_accepted", "{earlier}");
+    }
+}
+
+#[test]
+fn bug_that_was_turned_off_before_it_had_an_effect_does_not_prevent_the_search() {
+    let mut tui = slide(38, 1);
+    tui.apply("option bugs +ignore_pvalues; option bugs -ignore_pvalues; wipe A0");
+    tui.press("B").shows(FOUND_NOTICE);
+}
+
+#[test]
+fn leader_is_not_handed_a_command_that_no_replica_could_send() {
+    let mut tui = slide(36, 1);
+    tui.apply("crash R0; crash R1; crash R2; wipe A0").press("B").shows(STORED_NOTICE);
+}
+
+#[test]
+fn each_wipe_that_erases_something_is_followed_by_the_advice() {
+    let mut tui = slide(38, 1);
+    tui.press("f w A 0").shows("Press B");
+    tui.press("f w A 0").does_not_show("Press B");
+    tui.press("f w A 1").shows("Press B");
+    tui.press("c A 2").does_not_show("Press B");
+}
+
+#[test]
+fn refusal_says_why_there_is_no_counterexample() {
+    for (actions, reason) in [
+        ("wipe A0", "The wiped disk was empty"),
+        ("option stable -replica.decisions", "B has no run for a replica's storage"),
+        ("option bugs +amnesia; option bugs -amnesia", "No bug is on"),
+        (
+            "option bugs +amnesia; elect L0; deliver all; restart A0; option bugs -amnesia",
+            "The rule that this run broke is back in force",
+        ),
+    ] {
+        let mut tui = sandbox();
+        tui.apply(actions).does_not_show("Press B").does_not_show("[B]");
+        tui.press("B").shows(reason);
+        assert_eq!(tui.session_count(), 1);
+    }
+}
+
+#[test]
+fn notes_are_left_out_until_the_user_leaves_the_found_steps() {
+    let mut tui = slide(33, 1);
+    tui.resize(120, 36).apply("option bugs +rejection_is_vote").press("B").shows(FOUND_NOTICE);
+    tui.press_until("space", 20, |tui| {
+        tui.run_tree().last_step().unwrap().rejects_p2a_of_unadopted_ballot()
+    });
+    let has_note = |tui: &Tui| tui.scene().narration.iter().any(|line| line.text.contains("Try :"));
+    assert!(!has_note(&tui));
+    tui.press("end").apply("elect L0 9; phase1 L0 A1 A2; deliver L0>A0 p2a(9.0)");
+    assert!(has_note(&tui));
+}
