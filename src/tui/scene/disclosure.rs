@@ -65,7 +65,7 @@ impl Disclosure {
                 // Hide the verdict on progress if the user came from an exercise, because "stuck"
                 // could be the answer.
                 shows_progress: !page.is_some_and(|page| page.frame.is_exercise()),
-                shows_notes: detail == DetailLevel::Full && !input.hides_notes,
+                shows_notes: detail == DetailLevel::Full,
             },
             ScreenKind::Task { shows_hint_or_mistake, .. } => Self {
                 detail,

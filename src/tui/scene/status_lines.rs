@@ -193,6 +193,7 @@ pub(super) fn interactive_status_lines(
     if let Some(explanation) = explain_stall(input) {
         lines.push(StatusLine::new(Explanation, explanation.text));
     } else if disclosure.shows_notes
+        && !input.hides_notes
         && let Some(note) = most_important_note(input)
     {
         lines.push(StatusLine::new(Note, note));
