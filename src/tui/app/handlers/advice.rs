@@ -18,19 +18,14 @@ pub(super) fn recommend_counterexample_after(
     let after = broken_rules(workspace)?.into_iter().counts();
     // Compare counts, because a second wipe breaks the same rule again.
     let has_broken_rule = after.iter().any(|(rule, count)| before.get(rule) < Some(count));
-    Ok(if has_broken_rule { with_advice(follow_up, workspace) } else { follow_up })
-}
-
-/// Adds advice to press `B` to the notice of `follow_up`, if there is a counterexample to suggest.
-pub(super) fn with_advice(follow_up: FollowUp, workspace: &Workspace) -> FollowUp {
-    let Some(advice) = counterexample_to_suggest(workspace).map(BrokenRule::advice) else {
-        return follow_up;
+    let Some(rule) = counterexample_to_suggest(workspace).filter(|_| has_broken_rule) else {
+        return Ok(follow_up);
     };
-    match follow_up {
-        FollowUp::Nothing => FollowUp::Notice(advice),
-        FollowUp::Notice(text) => FollowUp::Notice(format!("{text} {advice}")),
+    Ok(match follow_up {
+        FollowUp::Nothing => FollowUp::Notice(rule.advice()),
+        FollowUp::Notice(text) => FollowUp::Notice(format!("{text} {}", rule.advice())),
         FollowUp::Effect(_) => follow_up,
-    }
+    })
 }
 
 fn broken_rules(workspace: &Workspace) -> Result<Vec<BrokenRule>, InputError> {
