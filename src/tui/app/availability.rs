@@ -15,6 +15,7 @@ use crate::engine::sim::{
     ActionKind, CannotPreempt, Machine, World, next_client_request, pick_rival,
 };
 use crate::engine::timeline::RunTree;
+use crate::lesson::LessonFrame;
 use crate::tui::scene::{SceneInput, ScreenKind, displayed_messages};
 
 /// Checks that `command` means something on this screen, and has something to act on.
@@ -202,13 +203,23 @@ pub(super) fn rule_to_demonstrate(workspace: &Workspace) -> Result<BrokenRule, I
     let session = workspace.session()?;
     // The user may have opened this experiment from an unanswered question, so look at
     // every open session.
-    let has_open_exercise =
-        workspace.sessions().iter().filter_map(Session::frame).any(|frame| frame.is_exercise());
+    let open_frames = || workspace.sessions().iter().filter_map(Session::frame);
+    let has_open_exercise = open_frames().any(LessonFrame::is_exercise);
     let context = session.run().world().context();
     if has_open_exercise || session.scene_input().view.hides_enabled_bug(context) {
         return Err(InputError::CounterexampleWouldSpoil);
     }
-    BrokenRule::latest_in(session.run().get_or_replay())
+    let rule = BrokenRule::latest_in(session.run().get_or_replay())?;
+    // An experiment shows which rules are broken, even if its page doesn't. Don't go on to explain
+    // such a rule, because the lesson may be about to ask why that rule is needed.
+    let hides_rule = |frame: &LessonFrame| {
+        frame.view.hides_enabled_bug(frame.run.world().context())
+            && BrokenRule::all_in(&frame.run).contains(&rule)
+    };
+    if open_frames().any(hides_rule) {
+        return Err(InputError::CounterexampleWouldSpoil);
+    }
+    Ok(rule)
 }
 
 /// Like [`rule_to_demonstrate`], but returns `None` if no counterexample is available, or if the
