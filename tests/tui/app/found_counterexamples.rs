@@ -11,7 +11,7 @@ use paxoscope::tui::app::{Key, Overlay};
 use super::counterexamples::assert_is_harmed;
 use crate::common::random_run::Schedule;
 use crate::common::screen::Tui;
-use crate::tui::fixtures::{sandbox, slide};
+use crate::tui::fixtures::{page, sandbox, slide};
 use crate::{assert_default_seeds_cover, sample_in_debug_build, scaled_case_count, seeds};
 
 const FOUND_NOTICE: &str = "Your own run goes on from here.";
@@ -93,10 +93,14 @@ fn check_found_steps(found: &RunTree, own_run: &RunTree, breach: Breach) {
         steps[violation + 1..].iter().all(|(step, _)| step.action.kind() == ActionKind::Deliver)
     );
 
-    let label = if matches!(breach, Breach::Bug(_)) { "The bug: " } else { "The flaw: " };
     let first_faulty = steps.iter().position(|(step, _)| step.replay_without_bugs().is_some());
-    let marked = captions.iter().positions(|caption| caption.starts_with(label));
-    assert_eq!(marked.collect_vec(), Vec::from_iter(first_faulty), "{captions:?}");
+    let marked = |label| captions.iter().positions(|text| text.starts_with(label)).collect_vec();
+    match breach {
+        Breach::Bug(_) => assert_eq!(marked("The bug: "), Vec::from_iter(first_faulty)),
+        Breach::Storage(..) => assert_eq!(marked("The flaw: "), Vec::from_iter(first_faulty)),
+        // No single step is faulty.
+        Breach::Quorum(_) => {}
+    }
     for (step, caption) in &steps {
         assert!(!matches!(step.action, Action::Propose(_)) || !caption.is_empty());
     }
@@ -174,7 +178,7 @@ fn lost_vote_lets_a_second_command_be_chosen_on_the_slide_about_stable_storage()
     for mut tui in [wiped, not_stored, slide(38, 2)] {
         tui.press("B").shows(FOUND_NOTICE).press("end");
         assert_eq!(chosen_commands(&tui, 1), ["A", "B"]);
-        tui.shows("Agreement is broken because A0 forgot its vote for A, and so didn't tell L1.");
+        tui.shows("Agreement is broken because A0 forgot its vote for A, so L1 missed it.");
     }
 }
 
@@ -201,8 +205,9 @@ fn captions_name_the_mistake_and_the_cause() {
         (38, "scout_quorum1", "L1 is elected without the promises of a majority", "L1 was elected without the promises of a majority"),
         (38, "amnesia", "A0 restarts without its promise and without its vote for A", "A0 forgot its vote for A"),
         (38, "promise_forgets", "A0 discards its vote for A", "A0 forgot its vote for A"),
-        (38, "hide_accepted", "A0 doesn't tell L1 about its vote for A", "A0 didn't tell L1 about its vote for A"),
-        (38, "ignore_pvalues", "L1 proposes B, although the reported votes require A", "L1 ignored the vote for A that A1 reported"),
+        (38, "hide_accepted", "A0 doesn't tell L1 about its vote for A", "A0's promise to L1 left out its vote for A"),
+        (20, "count_duplicates", "L0 counts A2's vote twice", "L0 decided without the votes of a majority"),
+        (38, "ignore_pvalues", "L1 proposes B for slot 1, although the reported votes require A", "L1 ignored the vote for A that A1 reported"),
         (36, "ignore_pvalues", "L1 ignores the reported vote for A", "L1 ignored the vote for A that A1 reported"),
     ];
     for (number, bug, mistake, cause) in cases {
@@ -213,7 +218,48 @@ fn captions_name_the_mistake_and_the_cause() {
         assert!(captions.iter().any(|caption| caption.starts_with(&mistake)), "{captions:?}");
         tui.press("end").has_caption(cause);
     }
-    slide(38, 1).press("o down left enter B end").has_caption("included nobody who voted for A");
+}
+
+#[test]
+fn unsafe_quorums_are_blamed_at_the_election_that_misses_the_vote() {
+    for (keys, first, second) in [("o down left enter", 1, 2), ("o down down left enter", 2, 1)] {
+        let mut tui = slide(32, 1);
+        tui.press(keys).press("B");
+        tui.press_until("space", 12, |tui| tui.run_tree().caption().is_some());
+        tui.shows(&format!(
+            "The flaw: L1's phase 1 quorum of {first} need not overlap a phase 2 quorum of {second}."
+        ));
+        assert!(tui.is_active(1) && !tui.run_tree().state().violates_agreement());
+        tui.press("end").has_caption("L1's phase 1 quorum had nobody who voted for A");
+    }
+}
+
+#[test]
+fn election_is_blamed_if_it_misses_a_chosen_command() {
+    let mut tui = slide(38, 1);
+    tui.apply("option bugs +count_duplicates; elect L1; deliver L1>A2; duplicate A2>L1");
+    tui.press("B").shows(FOUND_NOTICE);
+    assert_eq!(captions_ahead(&tui)[0], "The bug: L1 counts A2's promise twice.");
+    tui.press("end").has_caption("L1 was elected without the promises of a majority");
+}
+
+#[test]
+fn acceptor_shows_its_lost_vote_in_a_found_run() {
+    slide(38, 1).press("f w A 0 B space space space").shows("✗ lost ⟨0.0, 1, A⟩");
+}
+
+#[test]
+fn rule_that_a_lesson_has_broken_in_secret_is_not_explained_in_an_experiment() {
+    let mut tui = page("stable-storage", 1);
+    tui.apply("crash A0").does_not_show("[B]").press("B").shows("could give away");
+    tui.press("o right right enter").does_not_show("Press B");
+    tui.apply("option bugs +accept_lower").press("B").shows(STORED_NOTICE);
+}
+
+#[test]
+fn what_if_that_breaks_no_further_rule_is_not_followed_by_the_advice() {
+    let mut tui = slide(38, 1);
+    tui.apply("option bugs +amnesia").press("o right right enter").does_not_show("Press B");
 }
 
 #[test]

@@ -18,8 +18,8 @@
 use itertools::Itertools;
 
 use crate::engine::protocol::{
-    AcceptorId, AcceptorSet, Ballot, CommandId, HandlerBranch, Message, PValue, Phase, ProcessId,
-    ScoutBranch, Slot,
+    AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, HandlerBranch, Message, PValue,
+    Phase, ProcessId, ScoutBranch, Slot,
 };
 use crate::engine::sim::{CommandConflict, Envelope, State, Step};
 use crate::engine::wording::join_with_and;
@@ -30,11 +30,14 @@ use crate::engine::wording::join_with_and;
 /// Returns `None` if the cause lies outside the proof above, for example in garbage collection.
 pub(super) fn describe(steps: &[&Step], conflict: CommandConflict) -> Option<String> {
     let run = BrokenRun { steps, end: &steps.last()?.after, slot: conflict.slot };
-    let chosen = conflict.commands.map(|command| run.chosen_pvalue(command));
-    let [Some(one), Some(other)] = chosen else {
-        return run.describe_decisions_without_quorum(conflict.commands);
-    };
+    let [one, other] = conflict.commands.map(|command| run.winning_pvalue(command));
+    let (one, other) = (one?, other?);
     let [lower, higher] = if one.ballot <= other.ballot { [one, other] } else { [other, one] };
+    // If the lower command is chosen, the higher one should never have been proposed. That is then
+    // the cause, even if the higher command was also decided with too few votes.
+    if !run.end.history().is_pvalue_chosen(&lower) {
+        return run.describe_decisions_without_quorum([lower, higher]);
+    }
     // Later ballots may have inherited the higher command correctly, so look at the first ballot
     // that proposed it when it no longer could.
     let is_dissenting =
@@ -51,23 +54,29 @@ struct BrokenRun<'a> {
 }
 
 impl<'a> BrokenRun<'a> {
-    /// Returns `command` with the lowest ballot that has chosen it, or `None` if it isn't chosen.
-    fn chosen_pvalue(&self, command: CommandId) -> Option<PValue> {
-        let mut chosen = self.end.history().chosen_commands_in_slot(self.slot);
-        let (_, ballot) = chosen.find(|&(other, _)| other == command)?;
-        Some(PValue { ballot, slot: self.slot, command })
+    /// Returns `command` with the lowest ballot that has chosen it. If the command was decided
+    /// without being chosen, returns it with the ballot of the commander that decided it.
+    fn winning_pvalue(&self, command: CommandId) -> Option<PValue> {
+        let slot = self.slot;
+        let mut chosen = self.end.history().chosen_commands_in_slot(slot);
+        if let Some((_, ballot)) = chosen.find(|&(other, _)| other == command) {
+            return Some(PValue { ballot, slot, command });
+        }
+        let branches = self.steps.iter().flat_map(|step| step.handler_branches());
+        let mut decided = branches.filter_map(|branch| match *branch {
+            HandlerBranch::Commander(CommanderBranch::P2bQuorum { pvalue }) => Some(pvalue),
+            _ => None,
+        });
+        decided.find(|pvalue| (pvalue.slot, pvalue.command) == (slot, command))
     }
 
-    /// Names the leaders that decided one of `commands` although it isn't chosen (step 1 of the
+    /// Names the leaders that decided one of `pvalues` although it isn't chosen (step 1 of the
     /// proof).
-    fn describe_decisions_without_quorum(&self, commands: [CommandId; 2]) -> Option<String> {
-        let mut leaders = Vec::new();
-        for command in commands.into_iter().filter(|&command| self.chosen_pvalue(command).is_none())
-        {
-            let decision = Message::Decision { slot: self.slot, command };
-            let mut sent = self.steps.iter().flat_map(|step| step.sent_messages());
-            leaders.push(sent.find(|envelope| envelope.message == decision)?.from);
-        }
+    fn describe_decisions_without_quorum(&self, pvalues: [PValue; 2]) -> Option<String> {
+        let not_chosen =
+            pvalues.into_iter().filter(|pvalue| !self.end.history().is_pvalue_chosen(pvalue));
+        let leaders: Vec<_> =
+            not_chosen.map(|pvalue| self.proposer(pvalue)).collect::<Option<_>>()?;
         let leaders = join_with_and(leaders.into_iter().sorted().dedup());
         let quorum = self.end.world.current_quorum(Phase::Two).noun();
         Some(format!("{leaders} decided without the votes of a {quorum}"))
@@ -114,9 +123,10 @@ impl<'a> BrokenRun<'a> {
         let voters = self.end.history().voters(&chosen);
         match promises.iter().find(|&&(acceptor, _)| voters.contains(acceptor)) {
             Some(&(voter, promise)) => self.describe_unreported_vote(voter, promise, chosen),
-            None => {
-                Some(format!("{leader}'s quorum included nobody who voted for {}", chosen.command))
-            }
+            None => Some(format!(
+                "{leader}'s phase 1 quorum had nobody who voted for {}",
+                chosen.command
+            )),
         }
     }
 
@@ -137,9 +147,9 @@ impl<'a> BrokenRun<'a> {
         Some(if !at_promise.history().voters(&vote).contains(voter) {
             format!("{voter} broke its promise to {leader} and voted for {command}")
         } else if acceptor.accepted.contains(&vote) {
-            format!("{voter} didn't tell {leader} about its vote for {command}")
+            format!("{voter}'s promise to {leader} left out its vote for {command}")
         } else {
-            format!("{voter} forgot its vote for {command}, and so didn't tell {leader}")
+            format!("{voter} forgot its vote for {command}, so {leader} missed it")
         })
     }
 
@@ -158,7 +168,10 @@ impl<'a> BrokenRun<'a> {
         leader: ProcessId,
         ballot: Ballot,
     ) -> Vec<(AcceptorId, &'a Envelope)> {
-        let is_counted = |branch: &HandlerBranch| matches!(*branch, HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot: counted, .. }) if counted == ballot);
+        let is_counted = |branch: &HandlerBranch| match *branch {
+            HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot: other, .. }) => other == ballot,
+            _ => false,
+        };
         let counting_steps =
             self.steps.iter().filter(|step| step.handler_branches().any(is_counted));
         let promises = counting_steps.filter_map(|step| {

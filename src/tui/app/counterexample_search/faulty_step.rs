@@ -3,19 +3,43 @@
 //! The caption comes from comparing the step with its replay in correct Paxos, so it doesn't depend
 //! on which rule is broken.
 
+use itertools::Itertools;
+
 use crate::engine::protocol::{
-    AcceptorId, CommandId, CommanderBranch, HandlerBranch, LeaderId, Message, MessageKind, PValue,
-    Phase, ProcessId, ScoutBranch, SharedSet, Slot,
+    AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, HandlerBranch, LeaderId, Message,
+    MessageKind, PValue, Phase, ProcessId, ScoutBranch, SharedSet, Slot,
 };
-use crate::engine::sim::{Action, BallotNum, Step};
+use crate::engine::sim::{Action, BallotNum, Envelope, Step};
 
 /// Returns the index and the caption of the first of `steps` that is faulty. If the step affects
 /// several slots, the caption is about `slot`.
 pub(super) fn first_with_caption(steps: &[Step], slot: Slot) -> Option<(usize, String)> {
+    if !steps.first()?.before.world.context().quorums_intersect() {
+        return last_election_with_caption(steps);
+    }
     steps.iter().enumerate().find_map(|(index, actual)| {
         let correct = &actual.replay_without_bugs()?;
         Some((index, FaultyStep { actual, correct, slot }.caption()?))
     })
+}
+
+/// Returns the index of the last of `steps` that elects a leader, and a caption that blames the
+/// quorum sizes.
+///
+/// With unsafe quorums, no single step is faulty, because each size would be safe if the other were
+/// larger. The harm begins when a leader's phase 1 misses a vote.
+fn last_election_with_caption(steps: &[Step]) -> Option<(usize, String)> {
+    let elects_leader = |step: &Step| {
+        step.handler_branches().contains(&HandlerBranch::Scout(ScoutBranch::P1bQuorum))
+    };
+    let index = steps.iter().rposition(elects_leader)?;
+    let leader = steps[index].action.envelope()?.to;
+    let world = &steps[index].after.world;
+    let [first, second] = [Phase::One, Phase::Two].map(|phase| world.current_quorum(phase).size());
+    let flaw = format!(
+        "{leader}'s phase 1 quorum of {first} need not overlap a phase 2 quorum of {second}"
+    );
+    Some((index, format!("The flaw: {flaw}.")))
 }
 
 /// A faulty step, and the same step as correct Paxos would take it.
@@ -106,7 +130,7 @@ impl FaultyStep<'_> {
 
     fn mistake_of_leader(&self, id: LeaderId) -> Option<String> {
         self.wrong_ballot(id)
-            .or_else(|| self.counted_rejection(id))
+            .or_else(|| self.miscounted_reply(id))
             .or_else(|| self.missing_quorum(id))
             .or_else(|| self.wrong_proposal(id))
     }
@@ -122,13 +146,19 @@ impl FaultyStep<'_> {
         (owner != id).then(|| format!("{id} uses ballot {ballot}, which belongs to {owner}"))
     }
 
-    fn counted_rejection(&self, id: LeaderId) -> Option<String> {
-        let reply = self.actual.action.envelope()?;
-        let counts_vote = self.actual.handler_branches().any(|branch| {
-            matches!(branch, HandlerBranch::Commander(CommanderBranch::P2bCounted { .. }))
-        });
-        (counts_vote && reply.message.is_rejection())
-            .then(|| format!("{id} counts {}'s rejection as a vote", reply.from))
+    fn miscounted_reply(&self, id: LeaderId) -> Option<String> {
+        let Envelope { from, message, .. } = self.actual.action.envelope()?;
+        let (ballot, waitfor) = count_in(self.actual)?;
+        let noun = if message.kind() == MessageKind::P1b { "promise" } else { "vote" };
+        if message.is_rejection() {
+            return Some(format!("{id} counts {from}'s rejection as a {noun}"));
+        }
+        if message.request_ballot() != Some(ballot) {
+            return Some(format!("{id} counts {from}'s old reply as a {noun} for ballot {ballot}"));
+        }
+        // A correct leader counts the reply too, but its `waitfor` set doesn't shrink again.
+        let (_, correct_waitfor) = count_in(self.correct)?;
+        (waitfor != correct_waitfor).then(|| format!("{id} counts {from}'s {noun} twice"))
     }
 
     /// Describes a scout or a commander that finishes, although the correct one would not.
@@ -168,7 +198,9 @@ impl FaultyStep<'_> {
                 "{id} is asked to propose {actual} for slot {slot}, and lets it replace {correct}"
             )
         } else {
-            format!("{id} proposes {actual}, although the reported votes require {correct}")
+            format!(
+                "{id} proposes {actual} for slot {slot}, although the reported votes require {correct}"
+            )
         })
     }
 
@@ -184,4 +216,17 @@ impl FaultyStep<'_> {
     fn latest_vote_in(&self, pvalues: &SharedSet<PValue>) -> Option<CommandId> {
         Some(pvalues.range(PValue::range_for_slot(self.slot)).next_back()?.command)
     }
+}
+
+/// If a scout or a commander counts a reply in `step`, returns its ballot and its new `waitfor` set.
+fn count_in(step: &Step) -> Option<(Ballot, AcceptorSet)> {
+    step.handler_branches().find_map(|branch| match *branch {
+        HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot, waitfor }) => {
+            Some((ballot, waitfor))
+        }
+        HandlerBranch::Commander(CommanderBranch::P2bCounted { pvalue, waitfor }) => {
+            Some((pvalue.ballot, waitfor))
+        }
+        _ => None,
+    })
 }

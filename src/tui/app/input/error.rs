@@ -104,9 +104,7 @@ pub(crate) enum InputError {
     RuleIsRestored,
     #[error("The wiped disk was empty, so nothing was lost. Wipe one that holds a vote.")]
     WipedDiskWasEmpty,
-    #[error(
-        "<kbd>B</kbd> has no run for a replica's storage. Crash and restart one to see the effect."
-    )]
+    #[error("<kbd>B</kbd> has no run for a replica's storage. To see the effect, crash a replica.")]
     NoCounterexampleForReplica,
     #[error(
         "A reconfiguration needs a running client, and either a standby to add or an acceptor to \

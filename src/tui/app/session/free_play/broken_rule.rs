@@ -1,4 +1,4 @@
-//! The ways in which a run can break a rule of Paxos, and that the `B` key can show the harm of.
+//! Finds the rules of Paxos that a run breaks. The `B` key shows the harm of breaking such a rule.
 
 use itertools::{Itertools, chain};
 
@@ -25,7 +25,8 @@ pub(crate) enum BrokenRule {
 
 impl BrokenRule {
     /// Returns the rules that are broken in the current state of `run`, the most recently broken
-    /// first. [`Self::WipedDisk`] is listed once for each wipe.
+    /// first. [`Self::WipedDisk`] is listed once for each wipe. [`Self::UnsafeQuorums`] always comes
+    /// last, because the quorum sizes are fixed when a run starts.
     pub(crate) fn all_in(run: &RunTree) -> Vec<Self> {
         let context = run.world().context();
         if context.is_correct_paxos() && !run.state().monitor.has_deviated_from_correct_paxos() {
