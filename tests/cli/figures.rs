@@ -60,6 +60,24 @@ fn sequence_diagram_has_all_steps_unless_a_range_is_given() {
 }
 
 #[test]
+fn figure_of_a_page_grows_until_every_step_of_its_sequence_diagram_fits() {
+    for panels in ["sequence", "sequence, costs"] {
+        let lesson = format!(
+            r#"Lesson(format: 1, id: "takeover", title: "A takeover", about: "A long diagram.",
+                shows: ["leaders.ballot_num", "acceptors.ballot_num"],
+                pages: [Page(title: "What does L1 propose?", say: "L1 took over.", panels: [{panels}],
+                    setup: ["propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0; crash L0",
+                        "propose L1 1 B; elect L1; phase1 L1 A0 A2; phase2 L1 A0 A2"])])"#
+        );
+        let first_step = "L0 records A for slot 1";
+        let figure = export(&lesson, &["--format=text"]);
+        assert!(figure.lines().nth(1).unwrap().contains(first_step), "{figure}");
+        assert!(panels != "sequence" || figure.lines().count() <= 26, "{figure}");
+        assert!(!export(&lesson, &["--format=text", "--size=80x24"]).contains(first_step));
+    }
+}
+
+#[test]
 fn sequence_diagram_of_a_timed_run_shows_times() {
     let directory = tempfile::tempdir().unwrap();
     let simulate = ["simulate", "--seconds=1", "--save", "run.ron"];

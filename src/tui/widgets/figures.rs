@@ -14,6 +14,8 @@ use crate::tui::scene::{MainContent, Scene};
 /// The size of a figure that shows anything other than the cluster alone, such as a plot or a
 /// lesson's panels. Unlike the cluster, these have no natural size.
 const DEFAULT_FIGURE_SIZE: (u16, u16) = (80, 18);
+/// The most rows to which a figure grows in order to show every step of a sequence diagram.
+const MAX_FIGURE_HEIGHT: u16 = 600;
 
 /// Renders the whole screen at the given size, in columns and rows.
 pub fn render_screen(app: &App, display: DisplayOptions, size: (u16, u16)) -> Buffer {
@@ -33,8 +35,12 @@ pub fn render_cluster(scene: &Scene<'_>, display: DisplayOptions, size: (u16, u1
 /// the boxes don't fit in that width, the cluster is drawn as tables.
 pub fn render_cluster_to_fit(scene: &Scene<'_>, display: DisplayOptions, max_width: u16) -> Buffer {
     if scene.has_code_or_log_panel() || !matches!(scene.main_content, MainContent::Cluster) {
-        let (width, height) = DEFAULT_FIGURE_SIZE;
-        return render_cluster(scene, display, (width.min(max_width), height));
+        let (width, min_height) = DEFAULT_FIGURE_SIZE;
+        let width = width.min(max_width);
+        let fits =
+            |&height: &u16| main_content::shows_every_step(scene, Rect::new(0, 0, width, height));
+        let height = (min_height..MAX_FIGURE_HEIGHT).find(fits).unwrap_or(MAX_FIGURE_HEIGHT);
+        return render_cluster(scene, display, (width, height));
     }
     if let Some(buf) = cluster::render_to_fit(&scene.picture, max_width) {
         return apply_display_and_crop(display, buf);

@@ -21,7 +21,7 @@ use super::charts::slot_strip::SlotStrip;
 use super::charts::throughput_plot::ThroughputPlot;
 use super::code_panel::CodePanel;
 use super::panel::costs_tab::TimedRunMetrics;
-use super::panel::draw_sequence_and_costs;
+use super::panel::{draw_sequence_and_costs, sequence_fits};
 use super::text::{draw_lines, first_fitting_text};
 use super::theme::BOLD;
 use super::{ClickAreas, cluster};
@@ -117,6 +117,15 @@ pub(super) fn draw(
         code.render(below, buf);
     }
     panels.all_fit
+}
+
+/// Returns `false` if [`draw`] would leave out the first steps of a sequence diagram.
+pub(super) fn shows_every_step(scene: &Scene<'_>, area: Rect) -> bool {
+    let MainContent::SequenceOrCosts(frame) = scene.main_content else {
+        return true;
+    };
+    let [_, middle, _] = CodeAndLogPanels::new(scene, area).areas;
+    sequence_fits(&scene.run_view, frame, middle)
 }
 
 pub(super) fn draw_without_code_or_log(

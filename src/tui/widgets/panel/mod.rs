@@ -118,26 +118,15 @@ pub(super) fn tab_lines(
     lines.split_off(*scroll as usize)
 }
 
-/// Draws the panels that a page shows in place of the cluster. The sequence diagram gets the rows
-/// that the table of costs doesn't need.
+/// Draws the panels that a page shows in place of the cluster.
 pub(super) fn draw_sequence_and_costs(
     run_view: &RunView<'_>,
     frame: &LessonFrame,
     area: Rect,
     buf: &mut Buffer,
 ) {
-    let area = area.inner(Margin::new(1, 0));
     let costs = Text::from(cost_table_lines(run_view, area.height));
-    let panels = frame.panels.iter().filter(|panel| panel.replaces_cluster());
-    let heights = panels.clone().map(|&panel| {
-        if panel == PagePanel::Costs {
-            Constraint::Length(costs.height() as u16)
-        } else {
-            Constraint::Fill(1)
-        }
-    });
-    let layout = Layout::vertical(heights).flex(Flex::Center).spacing(1);
-    for (&panel, &area) in panels.zip(layout.split(area).iter()) {
+    for (panel, area) in sequence_and_costs_areas(frame, costs.height(), area) {
         if panel == PagePanel::Costs {
             let width = Constraint::Length(costs.width() as u16);
             (&costs).render(area.centered_horizontally(width), buf);
@@ -145,6 +134,33 @@ pub(super) fn draw_sequence_and_costs(
             on_page::draw(run_view, frame.first_step_of_page, area, buf);
         }
     }
+}
+
+/// Returns `false` if [`draw_sequence_and_costs`] would leave out steps of the sequence diagram.
+pub(super) fn sequence_fits(run_view: &RunView<'_>, frame: &LessonFrame, area: Rect) -> bool {
+    let costs_height = cost_table_lines(run_view, area.height).len();
+    sequence_and_costs_areas(frame, costs_height, area).into_iter().all(|(panel, area)| {
+        panel == PagePanel::Costs || on_page::fits(run_view, frame.first_step_of_page, area)
+    })
+}
+
+/// Divides `area` among the panels that a page shows in place of the cluster. The sequence diagram
+/// gets the rows that the table of costs doesn't need.
+fn sequence_and_costs_areas(
+    frame: &LessonFrame,
+    costs_height: usize,
+    area: Rect,
+) -> Vec<(PagePanel, Rect)> {
+    let panels = frame.panels.iter().copied().filter(|panel| panel.replaces_cluster());
+    let heights = panels.clone().map(|panel| {
+        if panel == PagePanel::Costs {
+            Constraint::Length(costs_height as u16)
+        } else {
+            Constraint::Fill(1)
+        }
+    });
+    let layout = Layout::vertical(heights).flex(Flex::Center).spacing(1);
+    panels.zip(layout.split(area.inner(Margin::new(1, 0))).iter().copied()).collect()
 }
 
 /// Returns the height that [`draw_log_and_vote_grids`] occupies at the top of the side column

@@ -51,16 +51,31 @@ const MAX_STEPS: u32 = 500;
 /// Draws the steps from `first_step` on. Every displayed process has a lifeline, even if it hasn't
 /// taken part in a step yet.
 pub(crate) fn draw(run_view: &RunView<'_>, first_step: u32, area: Rect, buf: &mut Buffer) {
-    let processes: Vec<_> = run_view
-        .world()
-        .cluster()
-        .processes()
-        .filter(|process| run_view.view.shows_process(*process))
-        .collect();
-    match LabeledDiagram::new(run_view, first_step, processes.clone(), area) {
+    match LabeledDiagram::new(run_view, first_step, displayed_processes(run_view), area) {
         Some(diagram) => diagram.draw(buf),
-        None => draw_with_captions(run_view, first_step, processes, area, buf),
+        None => draw_with_captions(run_view, first_step, area, buf),
     }
+}
+
+/// Returns `true` if [`draw`] doesn't have to leave out the first steps to fit them into `area`.
+pub(crate) fn fits(run_view: &RunView<'_>, first_step: u32, area: Rect) -> bool {
+    if LabeledDiagram::new(run_view, first_step, displayed_processes(run_view), area).is_some() {
+        return true;
+    }
+    let height = usize::from(area.height.saturating_sub(1));
+    let entries = page_entries(&lifelines_beside_captions(run_view, area), first_step, height / 2);
+    total_height(&entries) <= height
+}
+
+fn displayed_processes(run_view: &RunView<'_>) -> Vec<ProcessId> {
+    let processes = run_view.world().cluster().processes();
+    processes.filter(|process| run_view.view.shows_process(*process)).collect()
+}
+
+fn lifelines_beside_captions<'a>(run_view: &'a RunView<'a>, area: Rect) -> Lifelines<'a> {
+    let processes = displayed_processes(run_view);
+    let spacing = lifeline_spacing_beside_captions(processes.len(), area.width.into());
+    Lifelines { run_view, processes, spacing }
 }
 
 /// Returns the page's steps, followed by at most `max_in_flight_entries` entries of messages in
@@ -182,18 +197,8 @@ fn in_flight_text(run_view: &RunView<'_>, group: &[&Envelope], width: u16) -> Li
 }
 
 /// Draws the captions to the right of the lifelines, and only the newest steps that fit.
-fn draw_with_captions(
-    run_view: &RunView<'_>,
-    first_step: u32,
-    processes: Vec<ProcessId>,
-    area: Rect,
-    buf: &mut Buffer,
-) {
-    let lifelines = Lifelines {
-        run_view,
-        spacing: lifeline_spacing_beside_captions(processes.len(), area.width.into()),
-        processes,
-    };
+fn draw_with_captions(run_view: &RunView<'_>, first_step: u32, area: Rect, buf: &mut Buffer) {
+    let lifelines = lifelines_beside_captions(run_view, area);
     let entries = newest_entries(&lifelines, first_step, area.height.saturating_sub(1).into());
     let mut rows = lifelines.rows(&entries);
     let caption_width = usize::from(area.width).saturating_sub(lifelines.width()) as u16;
