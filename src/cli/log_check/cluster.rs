@@ -54,6 +54,11 @@ impl ClusterConfig {
         ))
         .with_offending_span(line.field_span("node"))
         .with_evidence(self.line.field_span("acceptors"), "the acceptors")
+        .with_note(
+            NoteKind::Help,
+            "reconfiguration is not supported; if the set of acceptors changes, check only the \
+             events before that change",
+        )
         .with_example_event(kind)
     }
 

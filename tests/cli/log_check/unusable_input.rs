@@ -55,6 +55,12 @@ fn malformed_event_is_rejected() {
 }
 
 #[test]
+fn unknown_acceptor_may_be_due_to_a_reconfiguration() {
+    let log = Log::new().elect().choose(1, "switch to A3").promise("A3", [1, 1], &[]);
+    assert_unusable(log.text, "reconfiguration is not supported");
+}
+
+#[test]
 fn invalid_cluster_is_rejected() {
     let cases = [
         (r#""acceptors": []"#, "no acceptors"),
