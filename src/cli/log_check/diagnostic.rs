@@ -279,8 +279,8 @@ impl LogRule {
                  reported one, or reusing a ballot after a restart"
             }
             Self::QuorumOfPromises => {
-                "counting a duplicated p1b twice, counting a stale p1b from an earlier ballot, or \
-                 counting a rejection"
+                "using a quorum that is too small, counting a duplicated p1b twice, counting a \
+                 stale p1b from an earlier ballot, or counting a rejection"
             }
             Self::PromisesCoverSlot => {
                 "mistaking a garbage-collected slot for a free one, because the p1b has no vote \
@@ -291,8 +291,8 @@ impl LogRule {
                  ballots slot by slot, or counting a stale or duplicated p1b"
             }
             Self::QuorumOfVotes => {
-                "counting a duplicated p2b twice, counting a stale p2b from another ballot or \
-                 slot, or counting a rejection"
+                "using a quorum that is too small, counting a duplicated p2b twice, counting a \
+                 stale p2b from another ballot or slot, or counting a rejection"
             }
             Self::ApplyInOrder => {
                 "applying a decision as soon as it arrives, or applying a duplicated decision again"

@@ -367,3 +367,15 @@ fn proposal_may_follow_a_command_that_is_reported_in_two_ballots() {
         .propose("L1", [2, 1], 1, "A")
         .assert_passes();
 }
+
+#[test]
+fn usual_causes_of_a_missing_quorum_begin_with_its_size() {
+    let one_promise = Log::new().promise("A0", [0, 0], &[]);
+    let texts = [
+        one_promise.propose("L0", [0, 0], 1, "A").assert_breaks(LogRule::QuorumOfPromises),
+        split_vote().decide("A2", 1, "B").assert_breaks(LogRule::QuorumOfVotes),
+    ];
+    for text in texts {
+        assert!(text.contains("usual causes: using a quorum that is too small"), "{text}");
+    }
+}
