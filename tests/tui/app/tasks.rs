@@ -11,7 +11,7 @@ use paxoscope::tui::app::{AppCommand, Key, Menu, Session};
 use crate::common::screen::{Tui, lesson};
 
 use crate::scaled_case_count;
-use crate::tui::fixtures::{TASK_PAGE, lessons_to_page_through, sample_page};
+use crate::tui::fixtures::{TASK_PAGE, lessons_to_page_through, page, sample_page};
 
 const DELIVER_ONLY: &str = "allow: [deliver],";
 
@@ -31,6 +31,13 @@ fn space_requires_a_selected_message() {
     let mut tui = race(DELIVER_ONLY);
     tui.press("space").shows("Pick a message first");
     tui.press("down space").shows("✓ SOLVED");
+}
+
+#[test]
+fn selected_message_is_not_offered_for_delivery_once_the_deliveries_are_used_up() {
+    let mut tui = page("introduction", 2);
+    tui.press("2 up").shows("0 deliveries left").does_not_show("] deliver");
+    tui.shows("undo the mistake").press("space").shows("1 delivery left");
 }
 
 #[test]

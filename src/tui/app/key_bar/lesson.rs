@@ -118,7 +118,8 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     let step = |label| KeyHint::labeled(Move::Step, label);
     let can_deliver = displayed_messages(scene_input.run.get_or_replay(), scene_input.view)
         .any(|message| !scene_input.run.world().is_held(message));
-    let mut hints = match scene_input.next_message() {
+    let may_deliver = task.allows_kind(scene_input.run.get_or_replay(), ActionKind::Deliver);
+    let mut hints = match scene_input.next_message().filter(|_| may_deliver) {
         Some(_) => vec![step("deliver")],
         None if guide.has_move_to_retrace() => {
             vec![KeyHint::labeled(Move::ClickerNext, "show again")]
@@ -129,9 +130,7 @@ fn task_hints(task: &Task, guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     // Page Down performs the action that was just added to `hints`. If none was added, Page Down
     // shows a step of the solution.
     let page_down_reveals = hints.is_empty();
-    if scene_input.next_message().is_none()
-        && task.allows_kind(scene_input.run.get_or_replay(), ActionKind::Deliver)
-    {
+    if scene_input.next_message().is_none() && may_deliver {
         hints.push(KeyHint::new(Move::Digit(1)).available_if(can_deliver));
     }
     // Three keys create partitions. List the two that cut a single link last, so that they don't

@@ -15,7 +15,7 @@ use super::cycle::CycleDirection;
 use super::input::{AppCommand, InputError, Move};
 use super::library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveFileKey};
 use crate::engine::protocol::{Cluster, OnDuplicateRequest, ProtocolOptions};
-use crate::engine::sim::{Action, Envelope, Setup, SetupError};
+use crate::engine::sim::{Action, ActionKind, Envelope, Setup, SetupError};
 use crate::engine::syntax::{FieldError, FileError, Scenario};
 use crate::engine::timeline::{RunTree, run_from_scenario_until_error, scenario_from_run};
 use crate::engine::wording::join_with_and;
@@ -446,7 +446,12 @@ impl Session {
     /// Returns the message that `movement` delivers, if any. A digit key delivers the message with
     /// that digit, and a key that steps forward delivers the selected message.
     fn message_delivered_by(&self, movement: Move) -> Result<Option<Envelope>, InputError> {
-        let selected = self.selector.selected();
+        // If a task allows no further delivery, the user can still select a message in order to
+        // read it. The keys then keep their usual meaning, such as undoing a mistake.
+        let task = self.frame().and_then(LessonFrame::task);
+        let may_deliver = task
+            .is_none_or(|task| task.allows_kind(self.run().get_or_replay(), ActionKind::Deliver));
+        let selected = self.selector.selected().filter(|_| may_deliver);
         Ok(match movement {
             Move::Digit(digit) if self.is_interactive() => {
                 Some(message_with_digit(&self.scene_input(), digit)?)
