@@ -386,14 +386,35 @@ fn check_faulty_run(seed: u64) {
     for repair in repairs(&simulation.state().world, setup.cluster) {
         simulation.apply_at(now, &repair).unwrap();
     }
-    let first_new = simulation.state().world.context().commands.len();
-    while must_recover && !has_answered_all_clients_since(&simulation.state().world, first_new) {
-        let next = next_action_due_by(&simulation, now + ms(30_000));
-        let (time, action) = next.unwrap_or_else(|| panic!("seed {seed}: no progress"));
-        simulation.apply_at(time, &action).unwrap();
+    if must_recover {
+        assert!(answers_all_clients_again(&mut simulation, now), "seed {seed}: no progress");
     }
     let violated = simulation.state().monitor.ever_violated_invariants();
     assert!(violated.is_empty(), "seed {seed}: {violated:?}");
+}
+
+/// Runs `simulation` from the time `start` until every client has a response to a new command.
+/// Returns `false` if the cluster goes 30 s without any response, or takes more than 120 s in all.
+/// A backlog of reconfigurations can take more than 30 s, even though responses keep arriving.
+fn answers_all_clients_again(simulation: &mut Simulation, start: Duration) -> bool {
+    let response_count = |simulation: &Simulation| -> usize {
+        let clients = simulation.state().world.clients();
+        clients.iter().map(|client| client.state.responses.len()).sum()
+    };
+    let first_new = simulation.state().world.context().commands.len();
+    let mut latest_response = start;
+    while !has_answered_all_clients_since(&simulation.state().world, first_new) {
+        let deadline = (latest_response + ms(30_000)).min(start + ms(120_000));
+        let Some((time, action)) = next_action_due_by(simulation, deadline) else {
+            return false;
+        };
+        let count_before = response_count(simulation);
+        simulation.apply_at(time, &action).unwrap();
+        if response_count(simulation) > count_before {
+            latest_response = time;
+        }
+    }
+    true
 }
 
 fn has_answered_all_clients_since(world: &World, first_command: usize) -> bool {
