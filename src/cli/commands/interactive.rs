@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::sync::mpsc;
+use std::sync::{Arc, mpsc};
 use std::time::{Duration, SystemTime};
 use std::{env, io, process, thread};
 
@@ -91,7 +91,17 @@ fn print_results_on_exit(app: &App, has_saving_failed: bool) -> Result<(), CliEr
     let files = &app.settings().unlisted_lesson_files;
     let lessons =
         library.menu_lessons().filter(|lesson| has_saving_failed || files.contains(&lesson.file));
-    output::print(&lessons.filter_map(|lesson| result_to_hand_in(library, lesson)).join(""))
+    output::print(&results_to_hand_in(library, lessons))
+}
+
+/// Returns the student's results in `lessons`. Lessons with the same id share one record of
+/// progress, so only the first of them gets a result.
+fn results_to_hand_in<'a>(
+    library: &ContentLibrary,
+    lessons: impl Iterator<Item = &'a Arc<Lesson>>,
+) -> String {
+    let lessons = lessons.unique_by(|lesson| &lesson.id);
+    lessons.filter_map(|lesson| result_to_hand_in(library, lesson)).join("")
 }
 
 /// Returns the student's result in `lesson`, preceded by a blank line. Returns `None` if the lesson
@@ -311,7 +321,7 @@ fn open_lesson(
 /// Lists the lessons, and then the student's result in each finished lesson that has exercises.
 fn list_lessons() -> Result<ExitCode, CliError> {
     let (library, _) = load::load_library();
-    let (mut list, mut results) = (String::new(), String::new());
+    let mut list = String::new();
     let id_width = library.menu_lessons().map(|lesson| lesson.id.len()).max().unwrap_or_default();
     let mut heading = None;
     for lesson in library.menu_lessons() {
@@ -320,9 +330,8 @@ fn list_lessons() -> Result<ExitCode, CliError> {
             list += &format!("{group}\n");
         }
         list += &format!("  {:<id_width$} {status:<13} {}\n", lesson.id, lesson.title);
-        results.extend(result_to_hand_in(&library, lesson));
     }
-    output::print(&(list + &results))?;
+    output::print(&(list + &results_to_hand_in(&library, library.menu_lessons())))?;
     for clash in library.duplicate_id_warnings() {
         output::print_to_stderr(&format!("warning: {clash}"));
     }
