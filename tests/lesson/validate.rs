@@ -407,3 +407,16 @@ fn solution_that_does_not_end_at_its_goal_is_reported_with_what_happens_instead(
         assert_advice_at_caret(&task(command, solution), advice);
     }
 }
+
+#[test]
+fn blank_choice_is_reported_at_its_position() {
+    for (right, wrong) in [(" ", "One."), ("Two.", " ")] {
+        let text = lesson_source(&format!(
+            r#"pages: [Page(title: "Majorities", kind: Question(ask: "How many of three?",
+                right: (text: "{right}", why: "That is more than half."),
+                wrong: [(text: "{wrong}", why: "That is less than half.")]))]"#
+        ));
+        let error = assert_error_at(&text, text.find("\" \"").unwrap());
+        assert!(error.contains("this choice is blank"), "{error}");
+    }
+}
