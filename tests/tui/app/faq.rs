@@ -66,6 +66,16 @@ fn student_questions_rank_their_entry_near_the_top() {
 }
 
 #[test]
+fn questions_in_the_words_of_the_lecture_list_their_entry_first() {
+    let mut tui = search("");
+    for line in include_str!("faq_lecture_questions.txt").lines().skip(1) {
+        let (query, title) = line.split_once(" | ").unwrap();
+        tui.app.set_input_text(query);
+        assert_eq!(listed(&tui)[0], title, "{query}");
+    }
+}
+
+#[test]
 fn every_title_and_phrasing_lists_its_entry_first() {
     let mut tui = search("");
     for page in &lesson("faq").pages {
