@@ -203,20 +203,21 @@ pub(super) fn rule_to_demonstrate(workspace: &Workspace) -> Result<BrokenRule, I
     let session = workspace.session()?;
     // The user may have opened this experiment from an unanswered question, so look at
     // every open session.
-    let open_frames = || workspace.sessions().iter().filter_map(Session::frame);
-    let has_open_exercise = open_frames().any(LessonFrame::is_exercise);
-    let context = session.run().world().context();
-    if has_open_exercise || session.scene_input().view.hides_enabled_bug(context) {
+    let has_open_exercise =
+        workspace.sessions().iter().filter_map(Session::frame).any(LessonFrame::is_exercise);
+    let input = session.scene_input();
+    if has_open_exercise || input.view.hides_enabled_bug(input.run.world().context()) {
         return Err(InputError::CounterexampleWouldSpoil);
     }
-    let rule = BrokenRule::latest_in(session.run().get_or_replay())?;
-    // An experiment shows which rules are broken, even if its page doesn't. Don't go on to explain
-    // such a rule, because the lesson may be about to ask why that rule is needed.
-    let hides_rule = |frame: &LessonFrame| {
-        frame.view.hides_enabled_bug(frame.run.world().context())
-            && BrokenRule::all_in(&frame.run).contains(&rule)
-    };
-    if open_frames().any(hides_rule) {
+    let rule = BrokenRule::latest_in(input.run.get_or_replay())?;
+    // An experiment shows which fields are in stable storage, even if its page hides that. Don't
+    // go on to explain why such a field is needed, because the lesson may be about to ask.
+    if let BrokenRule::MissingField { field, .. } = rule
+        && let ScreenKind::FreePlay(Some(page)) = input.screen
+        && let context = page.frame.run.world().context()
+        && page.frame.view.hides_enabled_bug(context)
+        && !context.options.stable.contains(&field)
+    {
         return Err(InputError::CounterexampleWouldSpoil);
     }
     Ok(rule)

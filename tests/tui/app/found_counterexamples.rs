@@ -249,11 +249,13 @@ fn acceptor_shows_its_lost_vote_in_a_found_run() {
 }
 
 #[test]
-fn rule_that_a_lesson_has_broken_in_secret_is_not_explained_in_an_experiment() {
+fn field_that_a_lesson_has_left_out_in_secret_is_not_explained_in_an_experiment() {
     let mut tui = page("stable-storage", 1);
     tui.apply("crash A0").does_not_show("[B]").press("B").shows("could give away");
-    tui.press("o right right enter").does_not_show("Press B");
+    tui.reopen().does_not_show("[B]").press("B").shows("could give away");
     tui.apply("option bugs +accept_lower").press("B").shows(STORED_NOTICE);
+    // A page that doesn't hide a missing field has nothing to give away.
+    page("introduction", 9).apply("crash A2").press("B").shows("shows the outcome");
 }
 
 #[test]
