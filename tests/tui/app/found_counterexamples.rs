@@ -361,10 +361,10 @@ fn refusal_says_why_there_is_no_counterexample() {
     for (actions, reason) in [
         ("wipe A0", "The wiped disk was empty"),
         ("option stable -replica.decisions", "B has no run for a replica's storage"),
-        ("option bugs +amnesia; option bugs -amnesia", "No bug is on"),
+        ("option bugs +amnesia; option bugs -amnesia", "All rules are in force"),
         (
             "option bugs +amnesia; elect L0; deliver all; restart A0; option bugs -amnesia",
-            "The rule that this run broke is back in force",
+            "All rules are in force",
         ),
     ] {
         let mut tui = sandbox();

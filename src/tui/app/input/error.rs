@@ -96,12 +96,10 @@ pub(crate) enum InputError {
     )]
     ReplayNeedsSafeQuorums,
     #[error(
-        "No bug is on. Press <kbd>!</kbd> to turn one on, and then <kbd>B</kbd> to see what it \
-         breaks."
+        "All rules are in force. Press <kbd>!</kbd> to break one, and then <kbd>B</kbd> to see the \
+         harm."
     )]
     NoBrokenRule,
-    #[error("The rule that this run broke is back in force. Break it again to use <kbd>B</kbd>.")]
-    RuleIsRestored,
     #[error("The wiped disk was empty, so nothing was lost. Wipe one that holds a vote.")]
     WipedDiskWasEmpty,
     #[error("<kbd>B</kbd> has no run for a replica's storage. To see the effect, crash a replica.")]

@@ -59,12 +59,9 @@ impl BrokenRule {
         if let Some(&rule) = Self::all_in(run).first() {
             return Ok(rule);
         }
-        let is_wipe = |(_, step): (_, &Step)| matches!(step.action, Action::Wipe(_));
         Err(if !run.world().context().is_correct_paxos() {
             InputError::NoCounterexampleForReplica
-        } else if run.state().monitor.has_deviated_from_correct_paxos() {
-            InputError::RuleIsRestored
-        } else if run.past_steps_newest_first().any(is_wipe) {
+        } else if matches!(run.last_action(), Some(Action::Wipe(_))) {
             InputError::WipedDiskWasEmpty
         } else {
             InputError::NoBrokenRule
