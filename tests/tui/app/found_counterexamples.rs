@@ -199,9 +199,9 @@ fn captions_name_the_mistake_and_the_cause() {
     let cases = [
         (32, "commander_quorum1", "L0 decides A without the votes of a majority", "L0 and L1 decided without the votes of a majority"),
         (33, "rejection_is_vote", "L0 counts A1's rejection as a vote", "decided without the votes of a majority"),
-        (32, "no_tiebreak", "L1 uses ballot 0.0, which belongs to L0", "L0 and L1 proposed different commands in ballot 0.0"),
-        (32, "reuse_ballot", "L0 restarts, and no longer knows which ballots", "L0 proposed different commands in ballot 0.0"),
-        (37, "overwrite_proposal", "L0 is asked to propose B for slot 1, and lets it replace A", "L0 proposed different commands"),
+        (32, "no_tiebreak", "L1 uses ballot 0.0, which belongs to L0", "L0 and L1 proposed rival commands in ballot 0.0"),
+        (32, "reuse_ballot", "L0 restarts, and no longer knows which ballots", "L0 proposed rival commands in ballot 0.0"),
+        (37, "overwrite_proposal", "L0 is asked to propose B for slot 1, and lets it replace A", "L0 proposed rival commands"),
         (38, "scout_quorum1", "L1 is elected without the promises of a majority", "L1 was elected without the promises of a majority"),
         (38, "amnesia", "A0 restarts without its promise and without its vote for A", "A0 forgot its vote for A"),
         (38, "promise_forgets", "A0 discards its vote for A", "A0 forgot its vote for A"),

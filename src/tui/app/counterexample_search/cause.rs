@@ -92,7 +92,7 @@ impl<'a> BrokenRun<'a> {
             return None;
         }
         let leaders = join_with_and(proposers.into_iter().sorted().dedup());
-        Some(format!("{leaders} proposed different commands in ballot {ballot}"))
+        Some(format!("{leaders} proposed rival commands in ballot {ballot}"))
     }
 
     /// Says why phase 1 didn't keep a leader from proposing `dissent`, although `chosen` is chosen
