@@ -14,7 +14,7 @@ use crate::tui::scene::{MainContent, Scene};
 /// The size of a figure that shows anything other than the cluster alone, such as a plot or a
 /// lesson's panels. Unlike the cluster, these have no natural size.
 const DEFAULT_FIGURE_SIZE: (u16, u16) = (80, 18);
-/// The most rows to which a figure grows in order to show every step of a sequence diagram.
+/// The most rows to which a figure grows in order to fit a sequence diagram.
 const MAX_FIGURE_HEIGHT: u16 = 600;
 
 /// Renders the whole screen at the given size, in columns and rows.

@@ -119,7 +119,7 @@ pub(super) fn draw(
     panels.all_fit
 }
 
-/// Returns `false` if [`draw`] would leave out the first steps of a sequence diagram.
+/// Returns `false` if [`draw`] would cut off a sequence diagram for lack of rows.
 pub(super) fn shows_every_step(scene: &Scene<'_>, area: Rect) -> bool {
     let MainContent::SequenceOrCosts(frame) = scene.main_content else {
         return true;

@@ -136,7 +136,7 @@ pub(super) fn draw_sequence_and_costs(
     }
 }
 
-/// Returns `false` if [`draw_sequence_and_costs`] would leave out steps of the sequence diagram.
+/// Returns `false` if [`draw_sequence_and_costs`] would cut off the diagram for lack of rows.
 pub(super) fn sequence_fits(run_view: &RunView<'_>, frame: &LessonFrame, area: Rect) -> bool {
     let costs_height = cost_table_lines(run_view, area.height).len();
     sequence_and_costs_areas(frame, costs_height, area).into_iter().all(|(panel, area)| {

@@ -57,7 +57,8 @@ pub(crate) fn draw(run_view: &RunView<'_>, first_step: u32, area: Rect, buf: &mu
     }
 }
 
-/// Returns `true` if [`draw`] doesn't have to leave out the first steps to fit them into `area`.
+/// Returns `true` if `area` has enough rows for the diagram, so that [`draw`] doesn't have to leave
+/// out its first steps. Even then, a diagram has at most [`MAX_STEPS`] steps.
 pub(crate) fn fits(run_view: &RunView<'_>, first_step: u32, area: Rect) -> bool {
     if LabeledDiagram::new(run_view, first_step, displayed_processes(run_view), area).is_some() {
         return true;
