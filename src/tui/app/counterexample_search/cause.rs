@@ -60,7 +60,7 @@ impl<'a> BrokenRun<'a> {
         let slot = self.slot;
         let mut chosen = self.end.history().chosen_commands_in_slot(slot);
         if let Some((_, ballot)) = chosen.find(|&(other, _)| other == command) {
-            return Some(PValue { ballot, slot, command });
+            return Some(PValue { slot, ballot, command });
         }
         let branches = self.steps.iter().flat_map(|step| step.handler_branches());
         let mut decided = branches.filter_map(|branch| match *branch {
@@ -100,9 +100,9 @@ impl<'a> BrokenRun<'a> {
     fn describe_phase1(&self, chosen: PValue, dissent: PValue) -> Option<String> {
         let leader = self.proposer(dissent)?;
         let promises = self.counted_promises(leader, dissent.ballot);
-        let promisers: AcceptorSet = promises.iter().map(|&(acceptor, _)| acceptor).collect();
+        let heard_from: AcceptorSet = promises.iter().map(|&(acceptor, _)| acceptor).collect();
         let quorum = self.end.world.current_quorum(Phase::One);
-        if !quorum.with_replies(promisers).is_reached() {
+        if !quorum.with_replies(heard_from).is_reached() {
             let quorum = quorum.noun();
             return Some(format!("{leader} was elected without the promises of a {quorum}"));
         }

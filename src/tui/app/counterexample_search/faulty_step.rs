@@ -199,7 +199,8 @@ impl FaultyStep<'_> {
             )
         } else {
             format!(
-                "{id} proposes {actual} for slot {slot}, although the reported votes require {correct}"
+                "{id} proposes {actual} for slot {slot}, although the reported votes require \
+                 {correct}"
             )
         })
     }
