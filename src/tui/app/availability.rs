@@ -11,6 +11,7 @@ use super::input::{
 use super::session::Session;
 use super::session::free_play::{BrokenRule, experiment, options};
 use super::workspace::Workspace;
+use crate::engine::protocol::StableField;
 use crate::engine::sim::{
     ActionKind, CannotPreempt, Machine, World, next_client_request, pick_rival,
 };
@@ -203,8 +204,8 @@ pub(super) fn rule_to_demonstrate(workspace: &Workspace) -> Result<BrokenRule, I
     let session = workspace.session()?;
     // The user may have opened this experiment from an unanswered question, so look at
     // every open session.
-    let has_open_exercise =
-        workspace.sessions().iter().filter_map(Session::frame).any(LessonFrame::is_exercise);
+    let open_frames = || workspace.sessions().iter().filter_map(Session::frame);
+    let has_open_exercise = open_frames().any(LessonFrame::is_exercise);
     let input = session.scene_input();
     if has_open_exercise || input.view.hides_enabled_bug(input.run.world().context()) {
         return Err(InputError::CounterexampleWouldSpoil);
@@ -212,15 +213,25 @@ pub(super) fn rule_to_demonstrate(workspace: &Workspace) -> Result<BrokenRule, I
     let rule = BrokenRule::latest_in(input.run.get_or_replay())?;
     // An experiment shows which fields are in stable storage, even if its page hides that. Don't
     // go on to explain why such a field is needed, because the lesson may be about to ask.
-    if let BrokenRule::MissingField { field, .. } = rule
-        && let ScreenKind::FreePlay(Some(page)) = input.screen
-        && let context = page.frame.run.world().context()
-        && page.frame.view.hides_enabled_bug(context)
-        && !context.options.stable.contains(&field)
+    let is_spoiled = |frame: &LessonFrame| {
+        rule.lost_fields().iter().any(|&field| hides_missing_field(frame, field))
+    };
+    if open_frames().any(is_spoiled) {
+        return Err(InputError::CounterexampleWouldSpoil);
+    }
+    // The lesson isn't open if the user has reopened the experiment from the saved runs.
+    if let ScreenKind::FreePlay(Some(page)) = input.screen
+        && is_spoiled(page.frame)
     {
         return Err(InputError::CounterexampleWouldSpoil);
     }
     Ok(rule)
+}
+
+/// Returns `true` if `field` is missing from stable storage in `frame`, and the page hides that.
+fn hides_missing_field(frame: &LessonFrame, field: StableField) -> bool {
+    let context = frame.run.world().context();
+    frame.view.hides_enabled_bug(context) && !context.options.stable.contains(&field)
 }
 
 /// Like [`rule_to_demonstrate`], but returns `None` if no counterexample is available, or if the

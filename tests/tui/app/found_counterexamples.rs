@@ -259,6 +259,19 @@ fn field_that_a_lesson_has_left_out_in_secret_is_not_explained_in_an_experiment(
 }
 
 #[test]
+fn field_that_a_lesson_has_left_out_in_secret_is_not_explained_in_a_run_from_the_model_checker() {
+    let mut tui = page("stable-storage", 1);
+    tui.enter(":", "reach A0 1 X, A1 2 Y, A2 none").shows("Yes");
+    tui.press("B").shows("could give away");
+}
+
+#[test]
+fn field_that_a_lesson_has_left_out_in_secret_is_not_explained_after_a_wipe() {
+    let mut tui = page("stable-storage", 1);
+    tui.apply("wipe A0").does_not_show("Press B").press("B").shows("could give away");
+}
+
+#[test]
 fn what_if_that_breaks_no_further_rule_is_not_followed_by_the_advice() {
     let mut tui = slide(38, 1);
     tui.apply("option bugs +amnesia").press("o right right enter").does_not_show("Press B");

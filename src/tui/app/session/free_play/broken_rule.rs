@@ -87,6 +87,16 @@ impl BrokenRule {
         Some(Self::MissingField { field, like_bug })
     }
 
+    /// Returns the fields that a wipe has erased, or that a crash loses because they are missing
+    /// from stable storage. The result is empty for a bug and for unsafe quorums.
+    pub(crate) const fn lost_fields(self) -> &'static [StableField] {
+        match self {
+            Self::WipedDisk => Bug::Amnesia.fields_lost_in_crash(),
+            Self::MissingField { like_bug, .. } => like_bug.fields_lost_in_crash(),
+            Self::Bug(_) | Self::UnsafeQuorums => &[],
+        }
+    }
+
     /// Returns the setting whose stored counterexample shows the harm of breaking this rule.
     pub(crate) const fn stored_counterexample(self) -> UnsafeSetting {
         match self {
