@@ -219,7 +219,8 @@ pub(super) fn rule_to_demonstrate(workspace: &Workspace) -> Result<BrokenRule, I
     if open_frames().any(is_spoiled) {
         return Err(InputError::CounterexampleWouldSpoil);
     }
-    // The lesson isn't open if the user has reopened the experiment from the saved runs.
+    // The lesson isn't open if the user has reopened the experiment from the saved runs. A
+    // reopened run from the model checker has no page either, so it isn't guarded.
     if let ScreenKind::FreePlay(Some(page)) = input.screen
         && is_spoiled(page.frame)
     {

@@ -139,8 +139,8 @@ impl BallotSearch {
     }
 
     /// Creates a search for a run that breaks agreement in `slot`. It tries only runs with a few
-    /// elections, so it is never exhaustive. In return, it restarts a machine only if a crash would
-    /// erase state that Paxos needs.
+    /// elections, so it is never exhaustive. It restarts a machine only if a crash would erase a
+    /// field that is normally in stable storage.
     ///
     /// Returns `None` if the run has a reconfiguration.
     pub(crate) fn for_disagreement_in(

@@ -1,7 +1,8 @@
 //! Finds out why a run has broken agreement, by following the safety proof until a step of the
 //! proof fails.
 //!
-//! The proof shows that if A is chosen in ballot m, no ballot n ≥ m proposes another command:
+//! The proof shows that if A is chosen in ballot m, no ballot n ≥ m proposes another command.
+//! Suppose that n is the lowest ballot that does:
 //!
 //! 1. A command is decided only if it is chosen, so it is enough to consider chosen commands.
 //! 2. A ballot has only one proposal for a slot, so n is higher than m.
@@ -38,8 +39,8 @@ pub(super) fn describe(steps: &[&Step], conflict: CommandConflict) -> Option<Str
     if !run.end.history().is_pvalue_chosen(&lower) {
         return run.describe_decisions_without_quorum([lower, higher]);
     }
-    // Later ballots may have inherited the higher command correctly, so look at the first ballot
-    // that proposed it when it no longer could.
+    // Later ballots may have inherited the higher command correctly. So look at the first ballot
+    // that proposed it, starting from the one that chose the lower command.
     let is_dissenting =
         |proposal: &PValue| proposal.ballot >= lower.ballot && proposal.command == higher.command;
     let dissent = run.end.history().proposals_in_slot(run.slot).find(is_dissenting)?;

@@ -14,7 +14,7 @@ use crate::tui::scene::{Remedy, explain_stall};
 pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
     let mut hints = navigation_hints(play);
     hints.push(if play.is_prepared() {
-        // `B` doesn't continue a prepared run, but leaves it for the stored counterexample.
+        // In a prepared run, `B` opens the stored counterexample instead of searching.
         KeyHint::labeled(AppCommand::Counterexample, "other run")
     } else {
         KeyHint::new(AppCommand::Counterexample)

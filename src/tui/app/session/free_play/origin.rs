@@ -33,7 +33,7 @@ pub(super) enum Origin {
     },
 }
 
-/// What a run that the model checker has found shows.
+/// The reason why the model checker's run is shown.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Finding {
     /// The answer to the user's question is "Yes". This holds the text of that verdict.
