@@ -143,7 +143,7 @@ pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("experiment",     || after_keys(sample_page(2), "c A 2")),
 ];
 
-fn after_keys(mut tui: Tui, keys: &str) -> Tui {
+pub(super) fn after_keys(mut tui: Tui, keys: &str) -> Tui {
     tui.press(keys);
     tui
 }

@@ -249,6 +249,7 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         mode: story.mode,
         shows_details: view.shows_concept(HideableConcept::SandboxDetails),
         pictures_of_all_page_steps: Vec::new(),
+        collects_garbage: world.context().options.garbage_collection,
         folds_crowds: story.folds_crowds,
         is_timed_autoplay: input.is_timed_autoplay(),
     }

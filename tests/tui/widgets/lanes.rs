@@ -29,7 +29,8 @@ use crate::common::screen::Tui;
 use crate::{full_case_count, reduced_in_debug_build, sample_in_debug_build};
 
 use crate::tui::fixtures::{
-    DrawnScreen, for_each_sampled_lesson_frame, play_at_random, sandbox, sandbox_after,
+    DrawnScreen, after_keys, for_each_sampled_lesson_frame, play_at_random, sandbox, sandbox_after,
+    slide,
 };
 
 const WIRE_SYMBOLS: &str = "─│╭╮╰╯├┤┬┴┼━┃┏┓┗┛┣┫┳┻╋╍╏";
@@ -49,6 +50,17 @@ impl DrawnScreen {
             let has_text = label.chars().take(width.min(4)).any(char::is_alphabetic);
             (has_text && !label.contains("held")).then(|| Rect::new(x, y, width as u16, 1))
         })
+    }
+
+    fn acceptor_areas(&self) -> Vec<Rect> {
+        let acceptors = self.nodes().filter(|(id, _)| matches!(id, ProcessId::Acceptor(_)));
+        acceptors.map(|(_, area)| area).collect()
+    }
+
+    /// Returns the height of the lane between the leaders and the acceptors.
+    fn rows_above_acceptors(&self) -> u16 {
+        let (_, leader) = self.nodes().find(|(id, _)| matches!(id, ProcessId::Leader(_))).unwrap();
+        self.acceptor_areas()[0].y - leader.bottom()
     }
 
     fn is_filled(&self, label: Rect) -> bool {
@@ -272,7 +284,8 @@ fn two_short_labels_share_a_row_before_either_is_hidden() {
 #[test]
 fn overflow_dots_are_apart_from_the_labels_and_not_in_a_box_title() {
     let mut tui = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0; elect L1");
-    let screen = DrawnScreen::of(tui.press("d esc"));
+    // At this size, the lane has three rows, so half of the messages overflow.
+    let screen = DrawnScreen::of(tui.resize(80, 22).press("d esc"));
     assert_eq!(screen.to_string().matches("  +●●●").count(), 3, "{screen}");
     assert_eq!(screen.lane_cells("+").len(), 3, "{screen}");
 }
@@ -317,7 +330,12 @@ fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
         for sent in tui.run_tree().last_step().unwrap().sent_messages().chain(&fan) {
             old.remove(sent);
         }
-        if old.iter().any(|(envelope, place)| new.get(envelope).unwrap_or(place) != place) {
+        // The labels move with the acceptors' top border when the boxes take back a row from their
+        // lane.
+        let takes_back_row =
+            (before.rows_above_acceptors(), after.rows_above_acceptors()) == (4, 3);
+        let has_jump = old.iter().any(|(envelope, row)| new.get(envelope).unwrap_or(row) != row);
+        if has_jump && !takes_back_row {
             label_jumps.push(format!("{before}\n{after}"));
         }
     }
@@ -399,7 +417,8 @@ fn among_several_rejections_only_the_next_is_bold() {
 #[test]
 fn word_delivered_is_left_out_rather_than_written_over_another_label() {
     let mut tui = sandbox();
-    tui.repeat("space", 22).press("p L 0 space space");
+    // At this size, the lane has three rows. A fourth would have room for the word.
+    tui.resize(80, 22).repeat("space", 22).press("p L 0 space space");
     tui.shows("▲ A1 p1b").does_not_show("delivered");
 }
 
@@ -410,4 +429,27 @@ fn next_label_is_the_only_bold_one_when_a_dot_leaves_no_room_for_its_tag() {
     let is_bold = |area: &Rect| screen.buf[area.as_position()].modifier.contains(Modifier::BOLD);
     let bold = screen.labels().filter(|(_, area)| is_bold(area)).map(|(envelope, _)| envelope);
     assert_eq!(bold.collect_vec(), [tui.next_message().unwrap()], "{screen}");
+}
+
+#[test]
+fn race_between_two_leaders_gets_four_rows() {
+    for (tui, keys) in [(slide(32, 1), "p L 0 >"), (slide(29, 1), "D > > >"), (sandbox(), "v >")] {
+        let screen = DrawnScreen::of(&after_keys(tui, keys));
+        assert_eq!(screen.rows_above_acceptors(), 4, "{screen}");
+    }
+}
+
+#[test]
+fn acceptors_do_not_move_back_and_forth_in_a_timed_run() {
+    for (rows, collects_garbage) in itertools::iproduct!([24, 25], [false, true]) {
+        let mut tui = Tui::of(Session::default_sandbox());
+        tui.resize(80, rows).apply(&format!("option garbage_collection {collects_garbage}"));
+        tui.press("t g");
+        let tops = (0..100).map(|_| {
+            tui.wait(200);
+            DrawnScreen::of(&tui).acceptor_areas()[0].y
+        });
+        let tops = tops.dedup().collect_vec();
+        assert!(tops.iter().all_unique(), "{tops:?} at 80x{rows}");
+    }
 }

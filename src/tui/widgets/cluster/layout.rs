@@ -10,9 +10,13 @@
 //! ╰──────────────────────╯ ║ ╰──────────────────────╯                ┘
 //! ```
 //!
-//! **No message moves a box.** The layout depends on the area, on which processes and fields are
-//! shown, and on the partition. The one exception is in a task: a lane of height zero gets a row if
-//! the student sends a message through it.
+//! **Boxes stay in place while messages come and go.** The layout depends on the area, on which
+//! processes and fields are shown, and on the partition. There are two exceptions:
+//!
+//! - In a task, a lane of height zero gets a row if the student sends a message through it.
+//! - In free play with several leaders, the acceptors' boxes may
+//!   [lend a blank row](ClusterLayout::lend_row_to_acceptors_lane) to their lane. Their top border
+//!   moves up again when an acceptor's text needs that row.
 //!
 //! Every box and lane starts at its minimum height, and grows toward a *comfortable* height that
 //! suits a typical run. Spare rows are handed out from the acceptors upward, in two rounds. In the
@@ -36,7 +40,7 @@ use std::collections::BTreeMap;
 use std::convert::identity;
 
 use ProcessGroup::{Acceptors, Leaders, Replicas};
-use itertools::chain;
+use itertools::{Itertools, chain};
 use ratatui::layout::Constraint::{Fill, Length};
 use ratatui::layout::{Flex, Layout, Margin, Rect};
 
@@ -61,6 +65,12 @@ const MAX_LANE_GROWTH_FACTOR: u16 = 3;
 /// If no clients are drawn, the top lane takes leftover rows only up to this height. Without
 /// clients, no wire crosses that lane, so it needs few rows.
 const MAX_TOP_LANE_ROWS: u16 = 3;
+/// The comfortable height of the acceptors' lane. It fits a delivered reply, followed by the bus, the
+/// labels and the arrowheads of a broadcast.
+const COMFORTABLE_ACCEPTOR_LANE_ROWS: u16 = 4;
+/// An acceptor's box lends a row to its lane only if it keeps at least this many rows of text. With
+/// fewer, the box would need the row back after its first few votes.
+const MIN_TEXT_ROWS_AFTER_LENDING: u16 = 3;
 const WALL_WIDTH: u16 = 3;
 const GRID_MARGIN: Margin = Margin::new(1, 0);
 const BORDER_ROWS: u16 = 2;
@@ -155,8 +165,10 @@ impl<'a> ClusterLayout<'a> {
     ) -> Option<Self> {
         let lay_out =
             |bands, grid_width| Self::from_role_bands(picture, bands, area, grid_width, measure);
-        lay_out(visible_role_bands(picture), grid_width)
-            .or_else(|| lay_out(bands_with_replicas_beside_leaders(picture)?, None))
+        let mut layout = lay_out(visible_role_bands(picture), grid_width)
+            .or_else(|| lay_out(bands_with_replicas_beside_leaders(picture)?, None))?;
+        layout.lend_row_to_acceptors_lane();
+        Some(layout)
     }
 
     /// Computes a layout that is `width` cells wide, in which every box and lane has its needed
@@ -249,6 +261,31 @@ impl<'a> ClusterLayout<'a> {
         }
         let &(_, area) = self.clients.iter().find(|(client, _)| *client == process)?;
         (area.height == CLIENT_BOX_ROWS).then_some(area)
+    }
+
+    /// Moves the top border of the acceptors' boxes down by one row, if leaders may race and the
+    /// boxes can spare the row. In a race, one leader's replies and another leader's broadcast share
+    /// the lane, and would otherwise lose wires and arrowheads.
+    fn lend_row_to_acceptors_lane(&mut self) {
+        let picture = self.picture;
+        let leaders = self.nodes.iter().filter(|node| matches!(node.process, ProcessId::Leader(_)));
+        let may_race = picture.mode.is_free_play() && leaders.count() > 1;
+        // Don't lend the row during garbage collection. `accepted` then keeps growing and shrinking,
+        // so the border would move back and forth.
+        if !may_race || picture.collects_garbage {
+            return;
+        }
+        let nodes = self.nodes.iter_mut();
+        let acceptors =
+            nodes.filter(|node| matches!(node.process, ProcessId::Acceptor(_))).collect_vec();
+        if !acceptors.iter().all(|acceptor| acceptor.can_lend_row(picture)) {
+            return;
+        }
+        for NodeBoxAndLane { box_area, lane, .. } in acceptors {
+            lane.height += 1;
+            box_area.y += 1;
+            box_area.height -= 1;
+        }
     }
 
     fn from_role_bands(
@@ -345,6 +382,19 @@ impl<'a> ClusterLayout<'a> {
     }
 }
 
+impl NodeBoxAndLane {
+    /// Returns `true` if this acceptor's lane lacks a row, and its box would show all of its text
+    /// with one row less.
+    fn can_lend_row(&self, picture: &ClusterPicture<'_>) -> bool {
+        let rows_left = self.box_area.height.saturating_sub(BORDER_ROWS + 1);
+        let still_fits =
+            |node: &ProcessBox| node.rows_for_all_text_inside(self.box_area.width) <= rows_left;
+        self.lane.height < COMFORTABLE_ACCEPTOR_LANE_ROWS
+            && rows_left >= MIN_TEXT_ROWS_AFTER_LENDING
+            && picture.node(self.process).is_some_and(still_fits)
+    }
+}
+
 impl RoleBand {
     fn new(picture: &ClusterPicture<'_>, role: ProcessGroup) -> Option<Self> {
         let has_role = |process| ProcessGroup::of_process(process) == Some(role);
@@ -364,7 +414,7 @@ impl RoleBand {
         let has_list = fields.iter().any(|field| field.is_list);
         let (lane, extra_rows) = match role {
             // Most messages go to or from an acceptor, and `accepted` is the longest list.
-            Acceptors => (4, 3 * u16::from(has_list)),
+            Acceptors => (COMFORTABLE_ACCEPTOR_LANE_ROWS, 3 * u16::from(has_list)),
             // The extra row is for the status line, which says what the leader waits for.
             Leaders => (2, 1),
             Replicas => (2, 0),

@@ -124,12 +124,18 @@ fn padding_for_width(width: u16) -> Padding {
 impl ProcessBox {
     /// Returns the number of rows that the text needs in a box that is `width` cells wide.
     pub(super) fn rows_for_all_text(&self, width: u16) -> u16 {
+        // Without a tally, the bottom border can take the last status line.
+        let is_status_in_footer = self.tally.is_none() && !self.status_wordings.is_empty();
+        self.rows_for_all_text_inside(width) - u16::from(is_status_in_footer)
+    }
+
+    /// Like [`Self::rows_for_all_text`], but with every status line inside the box. With this many
+    /// rows, a status line never takes a row from a list.
+    pub(super) fn rows_for_all_text_inside(&self, width: u16) -> u16 {
         let block = Block::bordered().padding(padding_for_width(width));
         let inner = block.inner(Rect::new(0, 0, width, u16::MAX));
         let (lines, _) = self.lines_and_footer(inner, inner.width);
-        // Without a tally, the bottom border can take the last status line.
-        let is_status_in_footer = self.tally.is_none() && !self.status_wordings.is_empty();
-        lines.len() as u16 - u16::from(is_status_in_footer)
+        lines.len() as u16
     }
 
     /// Returns the lines that fit in `area`, and a footer that fits in `footer_width` cells.
