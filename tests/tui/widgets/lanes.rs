@@ -29,8 +29,8 @@ use crate::common::screen::Tui;
 use crate::{full_case_count, reduced_in_debug_build, sample_in_debug_build};
 
 use crate::tui::fixtures::{
-    DrawnScreen, after_keys, for_each_sampled_lesson_frame, play_at_random, sandbox, sandbox_after,
-    slide,
+    DrawnScreen, Opener, after_keys, continue_at_random, for_each_sampled_lesson_frame,
+    play_at_random, sandbox, sandbox_after, slide,
 };
 
 const WIRE_SYMBOLS: &str = "─│╭╮╰╯├┤┬┴┼━┃┏┓┗┛┣┫┳┻╋╍╏";
@@ -429,6 +429,74 @@ fn next_label_is_the_only_bold_one_when_a_dot_leaves_no_room_for_its_tag() {
     let is_bold = |area: &Rect| screen.buf[area.as_position()].modifier.contains(Modifier::BOLD);
     let bold = screen.labels().filter(|(_, area)| is_bold(area)).map(|(envelope, _)| envelope);
     assert_eq!(bold.collect_vec(), [tui.next_message().unwrap()], "{screen}");
+}
+
+/// Asserts that the acceptors' boxes lend a blank row to a lane that needs it, and that no pvalue is
+/// hidden as a result. Returns `true` if the lane has borrowed a row.
+fn assert_lane_borrows_only_a_blank_row(screen: &DrawnScreen) -> bool {
+    let boxes = screen.acceptor_areas();
+    let (lane_rows, text_rows) = (screen.rows_above_acceptors(), boxes[0].height - 2);
+    let texts = boxes.iter().map(|area| area.inner(Margin::new(1, 1))).collect_vec();
+    let has_blank_row = |text: &Rect| {
+        let last_row = text.rows().next_back().unwrap();
+        screen.text_in(last_row).trim().is_empty()
+    };
+    let could_borrow = lane_rows == 3 && text_rows == 4 && texts.iter().all(has_blank_row);
+    assert!(!could_borrow, "{screen}");
+
+    // Without a borrowed row, the boxes get their fourth row before the lane does.
+    let has_borrowed = lane_rows == 4 && text_rows == 3;
+    let hides_pvalue = texts.iter().any(|text| screen.text_in(*text).contains('+'));
+    assert!(!(has_borrowed && hides_pvalue), "{screen}");
+    has_borrowed
+}
+
+/// Asserts that a dot that is followed by nothing but "next" doesn't share its row with a label in
+/// the same column. Returns `true` if there is such a dot above an acceptor.
+fn assert_dot_tagged_next_has_its_own_row(screen: &DrawnScreen) -> bool {
+    let is_tagged = |at: &Position| screen.text_in(Rect::new(at.x, at.y, 6, 1)) == "● next";
+    let Some(dot) = screen.lane_cells("●").into_iter().find(is_tagged) else {
+        return false;
+    };
+    let mut rows =
+        screen.acceptor_areas().into_iter().map(|area| Rect { y: dot.y, height: 1, ..area });
+    let Some(row) = rows.find(|row| row.contains(dot)) else {
+        return false;
+    };
+    let mut labels = screen.labels().map(|(_, area)| area).chain(screen.delivered_label());
+    assert!(!labels.any(|label| row.contains(label.as_position())), "{screen}");
+    true
+}
+
+#[test]
+fn race_borrows_a_blank_row_and_keeps_next_apart_from_other_labels_in_random_runs() {
+    let races: [Opener; 4] = [
+        || after_keys(sandbox(), "v >"),
+        || after_keys(sandbox(), "> > > > > > > > > D > >"),
+        || after_keys(slide(32, 1), "p L 0 >"),
+        || after_keys(slide(32, 1), "D > > >"),
+    ];
+    let (mut borrowed, mut not_borrowed, mut tagged_dots) = (0, 0, 0);
+    let cases = itertools::iproduct!(crate::seeds(full_case_count(6)), races, [22, 24, 25]);
+    for (seed, open, rows) in sample_in_debug_build(cases) {
+        let mut tui = open();
+        tui.resize(80, rows);
+        continue_at_random(tui, seed, |tui| {
+            let screen = DrawnScreen::of(tui);
+            // If the boxes don't fit, each node is one row of a table, and there are no lanes.
+            if screen.nodes().any(|(_, area)| area.height == 1) {
+                return;
+            }
+            if assert_lane_borrows_only_a_blank_row(&screen) {
+                borrowed += 1;
+            } else {
+                not_borrowed += 1;
+            }
+            tagged_dots += usize::from(assert_dot_tagged_next_has_its_own_row(&screen));
+        });
+    }
+    let counts = [borrowed, not_borrowed, tagged_dots];
+    crate::assert_default_seeds_cover(!counts.contains(&0), counts);
 }
 
 #[test]

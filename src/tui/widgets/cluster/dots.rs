@@ -33,6 +33,8 @@ const MAX_DOTS: usize = 6;
 /// The messages to draw as dots.
 pub(super) struct Dots<'a> {
     labels: Vec<MessageLabel<'a>>,
+    /// Whether the tag "next" may directly follow a dot, as in `2● next`.
+    may_tag_bare_dot: bool,
 }
 
 /// [`Dots`] that have been written in one of the formats.
@@ -55,7 +57,14 @@ pub(super) enum DotFormat {
 impl<'a> Dots<'a> {
     pub(super) fn new(mut labels: Vec<MessageLabel<'a>>) -> Self {
         labels.retain(|label| label.message.is_in_flight());
-        Self { labels }
+        Self { labels, may_tag_bare_dot: true }
+    }
+
+    /// Returns these dots for a row that also has a label. In free play, a bare dot then gets no
+    /// "next", because `5▾ p2a(⟨0.1,1,A⟩) 2● next` would read as one message.
+    pub(super) fn beside_label(self) -> Self {
+        let is_free_play = self.labels.iter().any(|label| label.picture.mode.is_free_play());
+        Self { may_tag_bare_dot: !is_free_play, ..self }
     }
 
     pub(super) const fn is_empty(&self) -> bool {
@@ -64,7 +73,7 @@ impl<'a> Dots<'a> {
 
     /// If the dots stand for exactly two labels, splits them into one [`Dots`] per label.
     pub(super) fn split_pair(&self) -> Option<[Self; 2]> {
-        self.labels.iter().map(|label| Self { labels: vec![*label] }).collect_array()
+        self.labels.iter().map(|label| Self { labels: vec![*label], ..*self }).collect_array()
     }
 
     pub(super) fn width_without_words(&self) -> u16 {
@@ -95,7 +104,7 @@ impl<'a> Dots<'a> {
             self.labels.iter().exactly_one().ok().filter(|label| label.message.is_deliverable())?;
         let mut row = self.format(DotFormat::WithoutWords);
         let fits = |words: &String| row.width() + display_width(words) <= width;
-        let words = lone.words_for_dot().into_iter().find(fits)?;
+        let words = lone.words_for_dot(self.may_tag_bare_dot).into_iter().find(fits)?;
         let (last_dot, _) = row.pieces.last_mut()?;
         last_dot.content.to_mut().push_str(&words);
         Some(row)
@@ -130,7 +139,7 @@ impl<'a> Dots<'a> {
             if is_held {
                 row.push_held(&group, format);
             } else {
-                row.push_waiting(&group, format);
+                row.push_waiting(&group, format, self.may_tag_bare_dot);
             }
         }
         row
@@ -154,7 +163,7 @@ impl<'a> DotRow<'a> {
     }
 
     /// Writes `2● 5●●● +●●`: the dots of each digit, and then those that have none.
-    fn push_waiting(&mut self, labels: &[MessageLabel<'a>], format: DotFormat) {
+    fn push_waiting(&mut self, labels: &[MessageLabel<'a>], format: DotFormat, may_tag: bool) {
         let digit_of =
             |label: &MessageLabel<'_>| label.digit().filter(|_| format <= DotFormat::WithoutWords);
         let (mut with_digit, without_digit): (Vec<MessageLabel<'a>>, Vec<_>) =
@@ -174,7 +183,7 @@ impl<'a> DotRow<'a> {
             // The message that the digit delivers keeps its dot, even if the rest become `+7`.
             self.push_dots(&group[..1], format);
             self.push_dots(&group[1..], format);
-            if group[0].message.is_next && format == DotFormat::WithWords {
+            if may_tag && group[0].message.is_next && format == DotFormat::WithWords {
                 self.pieces.push((Span::styled(" next", BOLD), None));
             }
         }

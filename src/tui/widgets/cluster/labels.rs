@@ -290,12 +290,15 @@ impl MessageLabel<'_> {
     /// Returns the descriptions that may follow the message's dot, the longest first. They never
     /// include the message's contents. The room for contents depends on whether a wire runs through
     /// the middle of the column, so the contents would keep appearing and disappearing.
-    pub(super) fn words_for_dot(self) -> [String; 2] {
+    ///
+    /// The shorter description of the next message is just "next" if `may_tag_bare_dot` is `true`.
+    pub(super) fn words_for_dot(self, may_tag_bare_dot: bool) -> [String; 2] {
         let Envelope { from, to, message } = self.message.envelope;
         let kind = message.kind();
         if self.message.is_next && self.digit().is_some() {
             let what = if self.message.is_rejection() { "✗" } else { kind.name() };
-            return [format!(" {what} next"), " next".to_owned()];
+            let shorter = if may_tag_bare_dot { "next" } else { what };
+            return [format!(" {what} next"), format!(" {shorter}")];
         }
         match self.message.rejection {
             Some(Rejection::Preempting(_) | Rejection::LowerBallot(_)) => {

@@ -103,11 +103,13 @@ impl<'a> Stack<'a> {
         }
         let spots = one_per_row(labels, obstacles)?;
         let Some(area) = room_in_own_row(messages, &dots, &spots, obstacles) else {
-            return Self::with_dots_beside_label(spots, dots, obstacles);
+            return Self::with_dots_beside_label(spots, dots.beside_label(), obstacles);
         };
-        if is_lane_quiet
-            && let Some(dots) = one_dot_per_half(&dots, area, messages[0].column.area, obstacles)
-        {
+        let column = messages[0].column.area;
+        let row = Rect { y: area.y, height: 1, ..column };
+        let has_delivered_label = obstacles.delivered.is_some_and(|label| label.intersects(row));
+        let dots = if has_delivered_label { dots.beside_label() } else { dots };
+        if is_lane_quiet && let Some(dots) = one_dot_per_half(&dots, area, column, obstacles) {
             return Some(Self { labels: spots, dots });
         }
         Some(Self { labels: spots, dots: vec![DotSpot { dots, area }] })
