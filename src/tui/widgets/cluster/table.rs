@@ -415,7 +415,7 @@ impl<'a> CellMessages<'a> {
         let most_important = labels.iter().position_min_by_key(|label| label.message.prominence)?;
         let is_dot = labels[most_important].message.prominence == Prominence::Folded;
         let label = if is_dot { None } else { Some(labels.remove(most_important)) };
-        let dots = if is_dot { Dots::new(labels) } else { Dots::new(labels).beside_label() };
+        let dots = Dots::new(labels);
         Some(Self { label, dots })
     }
 
