@@ -219,6 +219,10 @@ pub struct NewRunSpec {
 pub struct FaqListing {
     /// The heading that the page is listed under, such as `Reconfiguration`.
     pub topic: LessonText,
+    /// The one-word terms that the page defines. A search lists the page first if one of these is
+    /// the only significant word of the question, as in "what are acceptors".
+    #[serde(default)]
+    pub defines: Vec<LessonText>,
     /// Other words that a student might use for the question.
     #[serde(default)]
     pub keywords: Vec<LessonText>,

@@ -1,7 +1,9 @@
 //! A list to pick from. It may have a *filter*: a text field that searches the list as the user
 //! types. In the FAQ, the text in the filter is a question.
 
-use super::ranking::{Document, LOWER_RANK_WEIGHT, Match, rank};
+use itertools::{Itertools, chain};
+
+use super::ranking::{Document, LOWER_RANK_WEIGHT, Match, Query, rank};
 use super::text_input::TextInput;
 use crate::lesson::format::escape_markdown;
 use crate::tui::app::cycle::CycleDirection;
@@ -55,6 +57,8 @@ pub struct PickerEntry {
     keywords: String,
     /// Other ways to ask the question in `label`.
     phrasings: Vec<String>,
+    /// The terms that the entry defines.
+    defined_terms: Vec<String>,
     /// Whether the filter ranks the entry below others that match about as well.
     is_ranked_lower: bool,
     /// Whether the entry is listed only when it matches the filter.
@@ -117,6 +121,11 @@ impl PickerEntry {
         self
     }
 
+    pub(crate) fn with_defined_terms<'a>(mut self, terms: impl Iterator<Item = &'a str>) -> Self {
+        self.defined_terms = terms.map(str::to_lowercase).collect();
+        self
+    }
+
     pub(crate) const fn ranked_lower(mut self) -> Self {
         self.is_ranked_lower = true;
         self
@@ -128,13 +137,19 @@ impl PickerEntry {
     }
 
     /// Returns `true` if `query` is the beginning of the label, or equals one of the phrasings.
-    /// Direct matches are listed first. That way, `what is a slot` finds the definition first, even
-    /// though other entries mention slots more often.
+    /// Direct matches are listed first, even if other entries mention the same words more often.
     fn is_direct_match(&self, query: &str) -> bool {
         let normalize = |text: &str| text.trim().trim_end_matches('?').to_lowercase();
         let query = normalize(query);
         normalize(&self.label).starts_with(&query)
             || self.phrasings.iter().any(|text| normalize(text) == query)
+    }
+
+    /// Returns `true` if the entry defines `word`, ignoring a plural s. Stems are not compared,
+    /// because "proposal" and "proposer" have the same stem.
+    fn defines(&self, word: &str) -> bool {
+        let singular = word.trim_end_matches('s');
+        self.defined_terms.iter().any(|term| term.trim_end_matches('s') == singular)
     }
 
     /// Returns the text that the filter searches for this entry. A folder's document is empty, but
@@ -146,6 +161,7 @@ impl PickerEntry {
         let heading = self.folder.as_ref().unwrap_or(&self.group);
         let mut document = Document::new(&[
             (&self.label, 3.0),
+            (&self.defined_terms.join(" "), 2.0),
             (&self.keywords, 2.0),
             (&self.phrasings.join(" "), 2.0),
             (heading, 1.0),
@@ -381,26 +397,47 @@ impl Picker {
         Some(result)
     }
 
-    /// Returns the indices of the entries to list for `query`: first the direct matches in list
+    /// Returns the indices of the entries to list for `text`: first the direct matches in list
     /// order, and then the others by relevance.
-    fn matching_entries(&self, query: &str) -> Vec<usize> {
-        let mut matches = rank(&self.documents, query);
-        let best_score = matches.first().map_or(0.0, |best| best.score);
-        matches.sort_by_cached_key(|&Match { index, .. }| {
-            if self.entries[index].is_direct_match(query) { index } else { usize::MAX }
-        });
-        if self.is_searched_by_question {
-            matches.retain(|found| found.score >= MIN_SHARE_OF_BEST_SCORE * best_score);
-            matches.truncate(MAX_MATCHES_FOR_QUESTION);
-        }
-        matches.into_iter().map(|found| found.index).collect()
+    fn matching_entries(&self, text: &str) -> Vec<usize> {
+        let matches = rank(&self.documents, &Query::for_filter(text));
+        let ranked = matches.iter().map(|found| found.index);
+        chain(self.direct_matches(&matches, text), ranked).unique().collect()
+    }
+
+    /// Returns the indices of the entries to list for `question`, in this order:
+    ///
+    /// 1. The direct matches.
+    /// 2. The entries that define the question's only significant word, if it has just one.
+    /// 3. The other good matches, by relevance.
+    fn entries_for_question(&self, question: &str) -> Vec<usize> {
+        let query = Query::for_question(question);
+        let matches = rank(&self.documents, &query);
+        let is_definition =
+            |entry: &PickerEntry| query.only_word().is_some_and(|word| entry.defines(word));
+        let definitions = self.entries.iter().positions(is_definition);
+        let min_score = matches.first().map_or(0.0, |best| MIN_SHARE_OF_BEST_SCORE * best.score);
+        let good = matches.iter().filter(|found| found.score >= min_score).map(|found| found.index);
+        let listed = chain!(self.direct_matches(&matches, question), definitions, good);
+        listed.unique().take(MAX_MATCHES_FOR_QUESTION).collect()
+    }
+
+    /// Returns the indices of the `matches` that [match `text` directly](PickerEntry::is_direct_match),
+    /// in list order.
+    fn direct_matches(&self, matches: &[Match], text: &str) -> Vec<usize> {
+        let indices = matches.iter().map(|found| found.index);
+        indices.filter(|&index| self.entries[index].is_direct_match(text)).sorted().collect()
     }
 
     fn apply_filter(&mut self, query: &str) {
         // Remove the entry that `entry_from_typed_text` built for the previous text. It is the only
         // entry without a document.
         self.entries.truncate(self.documents.len());
-        self.matches = self.matching_entries(query);
+        self.matches = if self.is_searched_by_question {
+            self.entries_for_question(query)
+        } else {
+            self.matching_entries(query)
+        };
         if let Some(entry) = self.entry_from_typed_text.and_then(|build| build(query.trim())) {
             self.matches.insert(0, self.entries.len());
             self.entries.push(entry);

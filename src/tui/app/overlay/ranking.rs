@@ -24,6 +24,9 @@ const STOP_WORDS: &str = "a about an and are as at be been by can could did do d
     need needs of on or paxos really s should so t that the their them then there they this to \
     use uses was we were what when which who why will with would you";
 
+/// Further stop words for a question in the FAQ, where they only ask for an answer.
+const QUESTION_STOP_WORDS: &str = "define definition exactly explain meaning whats";
+
 /// Terms from Lamport's papers and from other courses, each with the term that we use for it.
 const SYNONYMS: [(&str, &str); 5] = [
     ("prepare", "p1a"),
@@ -48,6 +51,11 @@ struct Word {
     weight: f32,
 }
 
+/// The significant words of the text that the user has typed.
+pub(super) struct Query {
+    terms: Vec<Term>,
+}
+
 /// A word of the query.
 struct Term {
     word: Word,
@@ -62,6 +70,50 @@ pub(super) struct Match {
     pub(super) index: usize,
     /// The document's relevance. Scores are meaningful only relative to each other.
     pub(super) score: f32,
+}
+
+impl Query {
+    /// Returns the query for the `text` in a list's filter.
+    pub(super) fn for_filter(text: &str) -> Self {
+        Self::new(text, &[STOP_WORDS])
+    }
+
+    /// Returns the query for a `question` in the FAQ.
+    pub(super) fn for_question(question: &str) -> Self {
+        Self::new(question, &[STOP_WORDS, QUESTION_STOP_WORDS])
+    }
+
+    /// Splits `text` into words, and removes those in `stop_lists`. If `text` has only stop words,
+    /// they are kept, because `a` may be the beginning of `acceptor`.
+    fn new(text: &str, stop_lists: &[&str]) -> Self {
+        let mut terms: Vec<Term> = split_words(text, 1.0).into_iter().map(Term::new).collect();
+        if let Some(last) = terms.last_mut() {
+            last.is_unfinished = text.ends_with(is_word_char);
+        }
+        let is_significant = |term: &Term| {
+            !stop_lists.iter().flat_map(|list| list.split(' ')).contains(&term.word.text.as_str())
+        };
+        if terms.iter().any(is_significant) {
+            terms.retain(is_significant);
+        }
+        Self { terms }
+    }
+
+    /// Returns the query's word, in lowercase, if it has exactly one.
+    pub(super) fn only_word(&self) -> Option<&str> {
+        self.terms.iter().map(|term| term.word.text.as_str()).all_equal_value().ok()
+    }
+}
+
+impl Term {
+    fn new(word: Word) -> Self {
+        Self { synonym: synonym_of(&word.text), is_unfinished: false, word }
+    }
+
+    /// Returns a string that is the same for all forms and synonyms of the word.
+    fn meaning(&self) -> &str {
+        self.synonym.unwrap_or(&self.word.stem)
+    }
 }
 
 impl Document {
@@ -91,16 +143,16 @@ impl Document {
     }
 }
 
-/// Returns the documents that match any significant word of `query`, best first. Documents with
+/// Returns the documents that match any word of `query`, best first. Documents with
 /// equal scores keep their order.
-pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
+pub(super) fn rank(documents: &[Document], query: &Query) -> Vec<Match> {
     let count = documents.len() as f32;
     let average_length = documents.iter().map(Document::length).sum::<f32>() / count;
     let mut scores = vec![0.0; documents.len()];
-    for term in query_terms(query) {
+    for term in query.terms.iter().unique_by(|term| term.meaning()) {
         let matches: Vec<(usize, f32)> = documents
             .iter()
-            .map(|document| document.frequency(&term))
+            .map(|document| document.frequency(term))
             .enumerate()
             .filter(|&(_, frequency)| frequency > 0.0)
             .collect();
@@ -119,24 +171,6 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
         .collect()
 }
 
-/// Returns the distinct words of `query`, without stop words. If the query has only stop words,
-/// they are kept, because `a` may be the beginning of `acceptor`.
-fn query_terms(query: &str) -> Vec<Term> {
-    let mut terms: Vec<Term> = split_words(query, 1.0)
-        .into_iter()
-        .map(|word| Term { synonym: synonym_of(&word.text), is_unfinished: false, word })
-        .collect();
-    if let Some(last) = terms.last_mut() {
-        last.is_unfinished = query.ends_with(is_word_char);
-    }
-    let is_significant = |term: &Term| !STOP_WORDS.split(' ').contains(&term.word.text.as_str());
-    if terms.iter().any(is_significant) {
-        terms.retain(is_significant);
-    }
-    let meaning = |term: &Term| term.synonym.unwrap_or(&term.word.stem).to_owned();
-    terms.into_iter().unique_by(meaning).collect()
-}
-
 fn synonym_of(word: &str) -> Option<&'static str> {
     if is_ballot(word) {
         return Some("ballot");
@@ -153,6 +187,8 @@ fn split_words(text: &str, weight: f32) -> Vec<Word> {
         text.to_lowercase().replace("phase 1", "phase phase1").replace("phase 2", "phase phase2");
     // Keep `no-op` as one word, so that its first half doesn't match the word "no".
     let text = text.replace("no-op", "noop");
+    // Keep `exactly once` as one word too, because "exactly" alone is a stop word in the FAQ.
+    let text = text.replace("exactly once", "exactly_once").replace("exactly-once", "exactly_once");
     let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
     // Make each shape a word of its own, so that a search for `▾` finds the legend's entry `2▾`.
     words.extend(text.matches(is_geometric_shape));
@@ -210,7 +246,7 @@ mod tests {
 
     fn ranked<'a>(query: &str, texts: &[&'a str]) -> Vec<&'a str> {
         let documents = texts.iter().map(|text| Document::new(&[(text, 1.0)]));
-        rank(&documents.collect::<Vec<_>>(), query)
+        rank(&documents.collect::<Vec<_>>(), &Query::for_filter(query))
             .into_iter()
             .map(|found| texts[found.index])
             .collect()

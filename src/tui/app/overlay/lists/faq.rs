@@ -72,6 +72,7 @@ fn faq_entries_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, Pi
         let command = AppCommand::OpenFaqEntry(Arc::clone(lesson), number);
         let entry = PickerEntry::new(page.title.as_str(), command)
             .with_detail(detail)
+            .with_defined_terms(faq.defines.iter().map(LessonText::as_str))
             .with_keywords(faq.keywords.iter().join(" "))
             .with_phrasings(phrasings.collect());
         Some((&*faq.topic, entry))
@@ -84,19 +85,17 @@ fn reference_entries() -> impl Iterator<Item = PickerEntry> {
     let is_for_students =
         |lesson: &&Arc<Lesson>| lesson.track.is_some_and(|track| track != LessonTrack::Lecture);
     let lessons = built_in_lessons().iter().filter(is_for_students);
-    definition_entries(HelpPage::Legend, LEGEND)
-        .chain(definition_entries(HelpPage::Glossary, GLOSSARY))
-        .chain(lessons.flat_map(lesson_entries))
+    let legend =
+        LEGEND.iter().map(|(symbol, meaning)| help_entry(HelpPage::Legend, symbol, meaning));
+    let glossary = GLOSSARY.iter().map(|(terms, meaning)| {
+        help_entry(HelpPage::Glossary, terms, meaning).with_defined_terms(terms.split(", "))
+    });
+    legend.chain(glossary).chain(lessons.flat_map(lesson_entries))
 }
 
-fn definition_entries(
-    page: HelpPage,
-    definitions: &[(&str, &str)],
-) -> impl Iterator<Item = PickerEntry> {
-    definitions.iter().map(move |(term, meaning)| {
-        PickerEntry::new(format!("{page}: {term}"), AppCommand::OpenHelp(page))
-            .with_detail(escape_markdown(meaning))
-    })
+fn help_entry(page: HelpPage, subject: &str, meaning: &str) -> PickerEntry {
+    PickerEntry::new(format!("{page}: {subject}"), AppCommand::OpenHelp(page))
+        .with_detail(escape_markdown(meaning))
 }
 
 /// Returns an entry for `lesson`, and one for each of its pages. Questions, tasks and pages without
