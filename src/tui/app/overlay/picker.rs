@@ -3,7 +3,7 @@
 
 use itertools::{Itertools, chain};
 
-use super::ranking::{Document, LOWER_RANK_WEIGHT, Match, Query, rank};
+use super::ranking::{Document, LOWER_RANK_WEIGHT, Match, Query, correct_typos, rank};
 use super::text_input::TextInput;
 use crate::lesson::format::escape_markdown;
 use crate::tui::app::cycle::CycleDirection;
@@ -434,7 +434,7 @@ impl Picker {
         // entry without a document.
         self.entries.truncate(self.documents.len());
         self.matches = if self.is_searched_by_question {
-            self.entries_for_question(query)
+            self.entries_for_question(&correct_typos(&self.documents, query))
         } else {
             self.matching_entries(query)
         };

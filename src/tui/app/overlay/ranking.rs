@@ -3,8 +3,10 @@
 //! The query may be a whole question, and its last word is often unfinished. A query word matches
 //! the words that have the same stem. An unfinished word also matches as a prefix, but more weakly.
 
+use std::collections::BTreeMap;
+
 use frostem::{Algorithm, Stemmer};
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use crate::engine::protocol::Ballot;
 
@@ -16,6 +18,10 @@ const LENGTH_PENALTY: f32 = 0.75;
 const PREFIX_WEIGHT: f32 = 0.3;
 /// Scales down the score of an entry that should rank below others that match about as well.
 pub(super) const LOWER_RANK_WEIGHT: f32 = 0.7;
+
+/// The minimum length of a word whose typo is corrected. A shorter word is one edit away from too
+/// many other words.
+const MIN_LETTERS_FOR_CORRECTION: usize = 5;
 
 /// Words that say nothing about the subject of a question. `s` and `t` are the leftovers of
 /// contractions such as "what's" and "can't".
@@ -169,6 +175,47 @@ pub(super) fn rank(documents: &[Document], query: &Query) -> Vec<Match> {
         .map(|index| Match { index, score: documents[index].weight * scores[index] })
         .sorted_by(|first, second| second.score.total_cmp(&first.score))
         .collect()
+}
+
+/// Returns `question` in lowercase, with its typos corrected.
+///
+/// A word counts as a typo if it is long enough, isn't a stop word, and matches none of the
+/// `documents`. It is replaced by the most common word that is one edit away, if there is one.
+pub(super) fn correct_typos(documents: &[Document], question: &str) -> String {
+    let mut corrections = BTreeMap::new();
+    for term in Query::for_question(question).terms {
+        let word = &term.word.text;
+        let is_typo = word.matches(char::is_alphabetic).count() >= MIN_LETTERS_FOR_CORRECTION
+            && !question_stop_words().contains(&word.as_str())
+            && documents.iter().all(|document| document.frequency(&term) == 0.0);
+        if is_typo && let Some(correction) = most_common_neighbor(documents, word) {
+            corrections.insert(term.word.text, correction);
+        }
+    }
+    let question = question.to_lowercase();
+    let mut corrected = String::new();
+    for piece in question.split_inclusive(|char| !is_word_char(char)) {
+        let word = piece.trim_end_matches(|char| !is_word_char(char));
+        corrected += corrections.get(word).unwrap_or(&word);
+        corrected += &piece[word.len()..];
+    }
+    corrected
+}
+
+/// Returns the most common word that is one edit away from `typo`, among the words of `documents`
+/// and the stop words. An edit adds, removes or changes a letter, or swaps two adjacent letters.
+fn most_common_neighbor<'a>(documents: &'a [Document], typo: &str) -> Option<&'a str> {
+    let words = documents.iter().flat_map(|document| &document.words);
+    let words = chain(words.map(|word| word.text.as_str()), question_stop_words());
+    // Compare the lengths first, because that is much faster than computing the distance.
+    let is_neighbor =
+        |word: &&str| word.len().abs_diff(typo.len()) <= 1 && strsim::osa_distance(word, typo) == 1;
+    let (_count, word) = words.filter(is_neighbor).sorted().dedup_with_count().max()?;
+    Some(word)
+}
+
+fn question_stop_words<'a>() -> impl Iterator<Item = &'a str> {
+    chain(STOP_WORDS.split(' '), QUESTION_STOP_WORDS.split(' '))
 }
 
 fn synonym_of(word: &str) -> Option<&'static str> {
