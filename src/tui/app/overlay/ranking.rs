@@ -3,6 +3,7 @@
 //! The query may be a whole question, and its last word is often unfinished. A query word matches
 //! the words that have the same stem. An unfinished word also matches as a prefix, but more weakly.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use frostem::{Algorithm, Stemmer};
@@ -30,8 +31,10 @@ const STOP_WORDS: &str = "a about an and are as at be been by can could did do d
     need needs of on or paxos really s should so t that the their them then there they this to \
     use uses was we were what when which who why will with would you";
 
-/// Further stop words for a question in the FAQ, where they only ask for an answer.
-const QUESTION_STOP_WORDS: &str = "define definition exactly explain meaning whats";
+/// Further stop words for a question in the FAQ. The contractions without an apostrophe are listed
+/// so that they aren't mistaken for typos.
+const QUESTION_STOP_WORDS: &str = "define definition exactly explain meaning \
+    arent couldnt didnt doesnt hasnt shouldnt wasnt whats wouldnt";
 
 /// Terms from Lamport's papers and from other courses, each with the term that we use for it.
 const SYNONYMS: [(&str, &str); 5] = [
@@ -182,13 +185,16 @@ pub(super) fn rank(documents: &[Document], query: &Query) -> Vec<Match> {
 /// A word counts as a typo if it is long enough, isn't a stop word, and matches none of the
 /// `documents`. It is replaced by the most common word that is one edit away, if there is one.
 pub(super) fn correct_typos(documents: &[Document], question: &str) -> String {
+    let vocabulary = LazyCell::new(|| words_by_frequency(documents));
     let mut corrections = BTreeMap::new();
     for term in Query::for_question(question).terms {
         let word = &term.word.text;
         let is_typo = word.matches(char::is_alphabetic).count() >= MIN_LETTERS_FOR_CORRECTION
             && !question_stop_words().contains(&word.as_str())
             && documents.iter().all(|document| document.frequency(&term) == 0.0);
-        if is_typo && let Some(correction) = most_common_neighbor(documents, word) {
+        if is_typo
+            && let Some(&correction) = vocabulary.iter().find(|known| is_one_edit_away(known, word))
+        {
             corrections.insert(term.word.text, correction);
         }
     }
@@ -202,16 +208,19 @@ pub(super) fn correct_typos(documents: &[Document], question: &str) -> String {
     corrected
 }
 
-/// Returns the most common word that is one edit away from `typo`, among the words of `documents`
-/// and the stop words. An edit adds, removes or changes a letter, or swaps two adjacent letters.
-fn most_common_neighbor<'a>(documents: &'a [Document], typo: &str) -> Option<&'a str> {
+/// Returns the distinct words of `documents` and the stop words, the most common first.
+fn words_by_frequency(documents: &[Document]) -> Vec<&str> {
     let words = documents.iter().flat_map(|document| &document.words);
     let words = chain(words.map(|word| word.text.as_str()), question_stop_words());
+    let counts = words.sorted().dedup_with_count();
+    counts.sorted().rev().map(|(_count, word)| word).collect()
+}
+
+/// Returns `true` if the words differ by one added, removed or changed letter, or by one swap of
+/// adjacent letters.
+fn is_one_edit_away(word: &str, typo: &str) -> bool {
     // Compare the lengths first, because that is much faster than computing the distance.
-    let is_neighbor =
-        |word: &&str| word.len().abs_diff(typo.len()) <= 1 && strsim::osa_distance(word, typo) == 1;
-    let (_count, word) = words.filter(is_neighbor).sorted().dedup_with_count().max()?;
-    Some(word)
+    word.len().abs_diff(typo.len()) <= 1 && strsim::osa_distance(word, typo) == 1
 }
 
 fn question_stop_words<'a>() -> impl Iterator<Item = &'a str> {
@@ -234,8 +243,9 @@ fn split_words(text: &str, weight: f32) -> Vec<Word> {
         text.to_lowercase().replace("phase 1", "phase phase1").replace("phase 2", "phase phase2");
     // Keep `no-op` as one word, so that its first half doesn't match the word "no".
     let text = text.replace("no-op", "noop");
-    // Keep `exactly once` as one word too, because "exactly" alone is a stop word in the FAQ.
-    let text = text.replace("exactly once", "exactly_once").replace("exactly-once", "exactly_once");
+    // Add a word for the term `exactly once`, because the FAQ ignores "exactly" in a question.
+    let text = text.replace("exactly-once", "exactly once");
+    let text = text.replace("exactly once", "exactly_once exactly once");
     let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
     // Make each shape a word of its own, so that a search for `▾` finds the legend's entry `2▾`.
     words.extend(text.matches(is_geometric_shape));
