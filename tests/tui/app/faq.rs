@@ -1,8 +1,9 @@
 //! Finding and opening entries of the FAQ, which `/` opens.
 
+use itertools::Itertools;
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::lesson::FrameKind;
-use paxoscope::tui::app::{Overlay, Picker};
+use paxoscope::tui::app::{GLOSSARY, Overlay, Picker};
 
 use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::slide;
@@ -85,6 +86,96 @@ fn every_title_and_phrasing_lists_its_entry_first() {
             assert_eq!(listed(&tui)[0], page.title.as_str(), "{query}");
         }
     }
+}
+
+/// Returns the title of the entry that defines `term`.
+fn title_of_definition(term: &str) -> &'static str {
+    match term {
+        "replica" | "leader" | "acceptor" | "proposer" | "role" => "What does each role do?",
+        "slot" | "ballot" | "pvalue" => "How do slots, ballots and pvalues differ?",
+        "scout" | "commander" => "What are scouts and commanders?",
+        "p1a" | "p1b" | "p2a" | "p2b" | "prepare" | "accept" => {
+            "What do p1a, p1b, p2a and p2b mean?"
+        }
+        "ballot_num" | "accepted" => "What are ballot_num and accepted?",
+        "active" | "proposals" => "What are a leader's active and proposals?",
+        "vote" | "chosen" | "decided" => "When is a command chosen?",
+        "pmax" => "Why does pmax pick the highest ballot?",
+        "preempted" => "What happens when a leader is preempted?",
+        "log" => "What are the log and the state machine?",
+        "commit" => "Why is phase 2 needed?",
+        "quorum" => "Glossary: quorum",
+        "agreement" => "Glossary: agreement",
+        _ => panic!("add the entry that defines {term:?}"),
+    }
+}
+
+#[test]
+fn question_about_one_term_lists_its_definition_first() {
+    let faq = lesson("faq");
+    let listings = faq.pages.iter().filter_map(|page| page.faq.as_ref());
+    let in_faq = listings.flat_map(|listing| &listing.defines).map(|term| term.as_str());
+    let in_faq = in_faq.collect_vec();
+    assert!(in_faq.iter().all_unique(), "{in_faq:?}");
+    let in_glossary = GLOSSARY.iter().flat_map(|(terms, _)| terms.split(", "));
+    let terms = in_glossary.filter(|term| !term.contains(' ')).chain(in_faq).chain(["pvalue"]);
+
+    let mut tui = search("");
+    for term in terms.unique() {
+        let plural = format!("{}s", term.trim_end_matches('s'));
+        for query in [
+            term.to_owned(),
+            format!("What is a {term}?"),
+            format!("what are {plural}"),
+            format!("whats a {term}"),
+            format!("define {term}"),
+            format!("definition of {term}"),
+            format!("explain {plural}"),
+            format!("what exactly does {term} mean"),
+        ] {
+            tui.app.set_input_text(&query);
+            assert_eq!(listed(&tui)[0], title_of_definition(term), "{query}");
+        }
+    }
+}
+
+#[test]
+fn beginning_of_a_title_ranks_above_a_definition() {
+    for (query, title) in [
+        ("can it happen that A is chosen", "Can it happen that A is chosen"),
+        ("how is a leader", "How is a leader elected?"),
+        ("what if a p1b", "What if a p1b arrives late?"),
+        ("what exactly does an acceptor", "What exactly does an acceptor promise?"),
+    ] {
+        let mut tui = slide(20, 1);
+        let first = listed(tui.press("/").paste(query)).remove(0);
+        assert!(first.starts_with(title), "{query}: {first}");
+    }
+}
+
+#[test]
+fn word_with_one_typo_finds_the_same_entries_as_the_correct_word() {
+    for (typed, meant) in [
+        ("preemted", "preempted"),
+        ("what is an accpetor?", "what is an acceptor?"),
+        ("what if the leader crashess now", "what if the leader crashes now"),
+        ("Why do we need a MAJIRITY", "why do we need a majority"),
+        ("defien slot", "define slot"),
+        ("whats the diffrence between this and raft", "whats the difference between this and raft"),
+    ] {
+        assert_eq!(listed(&search(typed)), listed(&search(meant)), "{typed}");
+    }
+}
+
+#[test]
+fn short_words_and_contractions_are_not_corrected() {
+    search("rfat").shows("No match");
+    assert_eq!(listed(&search("doesnt lease")), listed(&search("lease")));
+}
+
+#[test]
+fn list_of_bugs_does_not_correct_typos() {
+    sandbox().press("!").paste("timer").shows("No match");
 }
 
 #[test]
@@ -343,6 +434,16 @@ fn common_questions_in_a_students_words_list_their_entry_first() {
         ("stuck on this task", "How do I get a hint, or skip a task?"),
         ("my log has a hole", "What if there is a gap in the log?"),
         ("same request executed twice", "Can a command be performed twice?"),
+        ("exactly once", "Can a command be performed twice?"),
+        ("may stall", "Can leaders preempt each other forever?"),
+        ("can a wiped acceptor catch up", "What if an acceptor loses its disk?"),
+        ("what do i put in p1b", "What do p1a, p1b, p2a and p2b mean?"),
+        ("why give up after a single rejection", "Why give up after one rejection?"),
+        ("can two leaders have the same ballot", "How are ballot numbers kept unique?"),
+        ("is slot 2 ever decided before slot 1?", "Can slots be decided out of order?"),
+        ("what if an operation is not deterministic", "Must commands be deterministic?"),
+        ("why doesnt p1a have a slot number", "Why can phase 1 be skipped for later slots?"),
+        ("why does paxos need proposal numbers", "How are ballot numbers kept unique?"),
     ];
     let hits = questions.map(|(query, title)| (query, title, listed(&search(query)).remove(0)));
     let misses: Vec<_> = hits.iter().filter(|(_, title, first)| title != first).collect();
