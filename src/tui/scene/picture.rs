@@ -81,7 +81,7 @@ pub struct ClusterPicture<'a> {
     /// [runs](crate::lesson::LessonFrame::runs_for_layout). The layout makes room for all of these
     /// pictures, so that no box moves from step to step. Empty in the sandbox.
     pub pictures_of_all_page_steps: Vec<Self>,
-    /// Whether garbage collection is on, even if no box shows a `gc_slot`.
+    /// Whether garbage collection is on.
     pub collects_garbage: bool,
     /// Whether crowds fold. They do in free play, except during timed autoplay and while the user
     /// is choosing messages by hand.

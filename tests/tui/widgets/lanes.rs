@@ -464,7 +464,7 @@ fn assert_dot_tagged_next_has_its_own_row(screen: &DrawnScreen) -> bool {
         return false;
     };
     let mut labels = screen.labels().map(|(_, area)| area).chain(screen.delivered_label());
-    assert!(!labels.any(|label| row.contains(label.as_position())), "{screen}");
+    assert!(!labels.any(|label| label.intersects(row)), "{screen}");
     true
 }
 
@@ -508,6 +508,17 @@ fn race_between_two_leaders_gets_four_rows() {
 }
 
 #[test]
+fn crashed_acceptor_that_has_lost_a_vote_lends_no_row_that_its_pvalues_need() {
+    let mut tui = sandbox_after("propose L0 1 A; elect L0; deliver all; wipe A0");
+    tui.apply("elect L0; phase1 L0 A0 A1; drop L0>A0 p2a");
+    for slot in 2..=5 {
+        tui.apply(&format!("propose L0 {slot} put k {slot}; deliver L0>A0 p2a"));
+    }
+    let screen = DrawnScreen::of(tui.apply("crash A0"));
+    assert_eq!(screen.box_contents("A0".parse().unwrap()).matches('⟨').count(), 4, "{screen}");
+}
+
+#[test]
 fn acceptors_do_not_move_back_and_forth_in_a_timed_run() {
     for (rows, collects_garbage) in itertools::iproduct!([24, 25], [false, true]) {
         let mut tui = Tui::of(Session::default_sandbox());
@@ -518,6 +529,8 @@ fn acceptors_do_not_move_back_and_forth_in_a_timed_run() {
             DrawnScreen::of(&tui).acceptor_areas()[0].y
         });
         let tops = tops.dedup().collect_vec();
-        assert!(tops.iter().all_unique(), "{tops:?} at 80x{rows}");
+        // Without garbage collection, the boxes take their row back as `accepted` grows.
+        let moves = if collects_garbage { 0 } else { 1 };
+        assert_eq!(tops.len() - 1, moves, "{tops:?} at 80x{rows}");
     }
 }

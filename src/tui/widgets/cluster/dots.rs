@@ -33,7 +33,8 @@ const MAX_DOTS: usize = 6;
 /// The messages to draw as dots.
 pub(super) struct Dots<'a> {
     labels: Vec<MessageLabel<'a>>,
-    /// Whether the tag "next" may directly follow a dot, as in `2● next`.
+    /// Whether "next" may follow a *bare* dot, which is a dot without a description. `2● next` has
+    /// a bare dot, but `2● p2a next` does not.
     may_tag_bare_dot: bool,
 }
 

@@ -291,7 +291,8 @@ impl MessageLabel<'_> {
     /// include the message's contents. The room for contents depends on whether a wire runs through
     /// the middle of the column, so the contents would keep appearing and disappearing.
     ///
-    /// The shorter description of the next message is just "next" if `may_tag_bare_dot` is `true`.
+    /// The next message is described as in `p2a next`. Its shorter description is `next` if
+    /// `may_tag_bare_dot` is `true`, and `p2a` otherwise.
     pub(super) fn words_for_dot(self, may_tag_bare_dot: bool) -> [String; 2] {
         let Envelope { from, to, message } = self.message.envelope;
         let kind = message.kind();

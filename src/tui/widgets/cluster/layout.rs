@@ -16,7 +16,7 @@
 //! - In a task, a lane of height zero gets a row if the student sends a message through it.
 //! - In free play with several leaders, the acceptors' boxes may
 //!   [lend a blank row](ClusterLayout::lend_row_to_acceptors_lane) to their lane. Their top border
-//!   moves up again when an acceptor's text needs that row.
+//!   then moves whenever that row becomes needed or blank. In a typical run, it moves only once.
 //!
 //! Every box and lane starts at its minimum height, and grows toward a *comfortable* height that
 //! suits a typical run. Spare rows are handed out from the acceptors upward, in two rounds. In the
@@ -65,8 +65,8 @@ const MAX_LANE_GROWTH_FACTOR: u16 = 3;
 /// If no clients are drawn, the top lane takes leftover rows only up to this height. Without
 /// clients, no wire crosses that lane, so it needs few rows.
 const MAX_TOP_LANE_ROWS: u16 = 3;
-/// The comfortable height of the acceptors' lane. It fits a delivered reply, followed by the bus, the
-/// labels and the arrowheads of a broadcast.
+/// The comfortable height of the acceptors' lane. A delivered reply takes one row. A broadcast
+/// takes three: one each for its bus, its labels and its arrowheads.
 const COMFORTABLE_ACCEPTOR_LANE_ROWS: u16 = 4;
 /// An acceptor's box lends a row to its lane only if it keeps at least this many rows of text. With
 /// fewer, the box would need the row back after its first few votes.
@@ -264,14 +264,14 @@ impl<'a> ClusterLayout<'a> {
     }
 
     /// Moves the top border of the acceptors' boxes down by one row, if leaders may race and the
-    /// boxes can spare the row. In a race, one leader's replies and another leader's broadcast share
-    /// the lane, and would otherwise lose wires and arrowheads.
+    /// boxes can spare the row. In a race, replies and a broadcast share the lane, and would
+    /// otherwise lose wires and arrowheads.
     fn lend_row_to_acceptors_lane(&mut self) {
         let picture = self.picture;
         let leaders = self.nodes.iter().filter(|node| matches!(node.process, ProcessId::Leader(_)));
         let may_race = picture.mode.is_free_play() && leaders.count() > 1;
-        // Don't lend the row during garbage collection. `accepted` then keeps growing and shrinking,
-        // so the border would move back and forth.
+        // Don't lend the row if garbage collection is on. `accepted` then keeps growing and
+        // shrinking, so the border would move back and forth.
         if !may_race || picture.collects_garbage {
             return;
         }

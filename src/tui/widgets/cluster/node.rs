@@ -129,8 +129,7 @@ impl ProcessBox {
         self.rows_for_all_text_inside(width) - u16::from(is_status_in_footer)
     }
 
-    /// Like [`Self::rows_for_all_text`], but with every status line inside the box. With this many
-    /// rows, a status line never takes a row from a list.
+    /// Like [`Self::rows_for_all_text`], but doesn't count on the footer to take a status line.
     pub(super) fn rows_for_all_text_inside(&self, width: u16) -> u16 {
         let block = Block::bordered().padding(padding_for_width(width));
         let inner = block.inner(Rect::new(0, 0, width, u16::MAX));
