@@ -235,6 +235,15 @@ fn unsafe_quorums_are_blamed_at_the_election_that_misses_the_vote() {
 }
 
 #[test]
+fn vote_that_a_later_vote_for_the_same_command_has_replaced_is_not_called_forgotten() {
+    let mut tui = slide(38, 1);
+    tui.apply("option state_reduction true");
+    tui.apply("elect L1; phase1 L1 A0 A1 A2; phase2 L1 A0 A1 A2; restart L0");
+    tui.apply("option bugs +hide_accepted").press("B").shows(FOUND_NOTICE);
+    tui.press("end").has_caption("left out its vote for A");
+}
+
+#[test]
 fn election_is_blamed_if_it_misses_a_chosen_command() {
     let mut tui = slide(38, 1);
     tui.apply("option bugs +count_duplicates; elect L1; deliver L1>A2; duplicate A2>L1");
