@@ -221,13 +221,13 @@ fn captions_name_the_mistake_and_the_cause() {
 }
 
 #[test]
-fn unsafe_quorums_are_blamed_at_the_election_that_misses_the_vote() {
+fn unsafe_quorums_are_blamed_at_the_last_election() {
     for (keys, first, second) in [("o down left enter", 1, 2), ("o down down left enter", 2, 1)] {
         let mut tui = slide(32, 1);
         tui.press(keys).press("B");
         tui.press_until("space", 12, |tui| tui.run_tree().caption().is_some());
         tui.shows(&format!(
-            "The flaw: L1's phase 1 quorum of {first} need not overlap a phase 2 quorum of {second}."
+            "The flaw: a phase 1 quorum of {first} need not overlap a phase 2 quorum of {second}."
         ));
         assert!(tui.is_active(1) && !tui.run_tree().state().violates_agreement());
         tui.press("end").has_caption("L1's quorum had no voter for A in ballot 0.0");

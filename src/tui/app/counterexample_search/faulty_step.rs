@@ -27,18 +27,16 @@ pub(super) fn first_with_caption(steps: &[Step], slot: Slot) -> Option<(usize, S
 /// quorum sizes.
 ///
 /// With unsafe quorums, no single step is faulty, because each size would be safe if the other were
-/// larger. The harm begins when a leader's phase 1 misses a vote.
+/// larger. The caption names no leader, because the election that missed a vote may have happened
+/// before `steps`.
 fn last_election_with_caption(steps: &[Step]) -> Option<(usize, String)> {
     let elects_leader = |step: &Step| {
         step.handler_branches().contains(&HandlerBranch::Scout(ScoutBranch::P1bQuorum))
     };
     let index = steps.iter().rposition(elects_leader)?;
-    let leader = steps[index].action.envelope()?.to;
     let world = &steps[index].after.world;
     let [first, second] = [Phase::One, Phase::Two].map(|phase| world.current_quorum(phase).size());
-    let flaw = format!(
-        "{leader}'s phase 1 quorum of {first} need not overlap a phase 2 quorum of {second}"
-    );
+    let flaw = format!("a phase 1 quorum of {first} need not overlap a phase 2 quorum of {second}");
     Some((index, format!("The flaw: {flaw}.")))
 }
 
