@@ -6,7 +6,7 @@ use paxoscope::engine::protocol::{Bug, Cluster, Slot};
 use paxoscope::engine::sim::{Action, ActionKind, Step};
 use paxoscope::engine::syntax::format_action;
 use paxoscope::engine::timeline::RunTree;
-use paxoscope::tui::app::{Key, Overlay};
+use paxoscope::tui::app::{Key, Overlay, Session};
 
 use super::counterexamples::assert_is_harmed;
 use crate::common::random_run::Schedule;
@@ -93,13 +93,15 @@ fn check_found_steps(found: &RunTree, own_run: &RunTree, breach: Breach) {
         steps[violation + 1..].iter().all(|(step, _)| step.action.kind() == ActionKind::Deliver)
     );
 
-    let first_faulty = steps.iter().position(|(step, _)| step.replay_without_bugs().is_some());
-    let marked = |label| captions.iter().positions(|text| text.starts_with(label)).collect_vec();
-    match breach {
-        Breach::Bug(_) => assert_eq!(marked("The bug: "), Vec::from_iter(first_faulty)),
-        Breach::Storage(..) => assert_eq!(marked("The flaw: "), Vec::from_iter(first_faulty)),
-        // No single step is faulty.
-        Breach::Quorum(_) => {}
+    let label = if matches!(breach, Breach::Bug(_)) { "The bug: " } else { "The flaw: " };
+    let marked = steps.iter().filter(|(_, caption)| caption.starts_with(label)).collect_vec();
+    assert!(marked.len() <= 1, "{captions:?}");
+    // With unsafe quorums, no single step is faulty.
+    if !matches!(breach, Breach::Quorum(_)) {
+        assert!(
+            marked.iter().all(|(step, _)| step.replay_without_bugs().is_some()),
+            "{captions:?}"
+        );
     }
     for (step, caption) in &steps {
         assert!(!matches!(step.action, Action::Propose(_)) || !caption.is_empty());
@@ -251,6 +253,15 @@ fn quorum_that_includes_an_earlier_voter_is_blamed_only_for_the_ballot_that_chos
     tui.apply("elect L1; phase1 L1 A2 A3; phase2 L1 A3");
     tui.apply("elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0 A1 A2");
     tui.press("B end").has_caption("L1's quorum had no voter for A in ballot 1.0");
+}
+
+#[test]
+fn faulty_step_that_affects_only_other_slots_is_not_marked() {
+    let mut tui = Tui::of(Session::default_sandbox());
+    tui.press("> > > v 2 3").apply("option bugs +hide_accepted").press("B").shows(FOUND_NOTICE);
+    let captions = captions_ahead(&tui);
+    let mistake = captions.iter().find(|caption| caption.starts_with("The bug: ")).unwrap();
+    assert!(mistake.contains("doesn't tell"), "{captions:?}");
 }
 
 #[test]

@@ -11,8 +11,8 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, BallotNum, Envelope, Step};
 
-/// Returns the index and the caption of the first of `steps` that is faulty. If the step affects
-/// several slots, the caption is about `slot`.
+/// Returns the index and the caption of the first of `steps` that is faulty in a way that this
+/// module can describe. If the step affects several slots, the caption is about `slot`.
 pub(super) fn first_with_caption(steps: &[Step], slot: Slot) -> Option<(usize, String)> {
     if !steps.first()?.before.world.context().quorums_intersect() {
         return last_election_with_caption(steps);
@@ -54,22 +54,10 @@ impl FaultyStep<'_> {
             ProcessId::Acceptor(id) => self.mistake_of_acceptor(id),
             ProcessId::Leader(id) => self.mistake_of_leader(id),
             ProcessId::Client(_) | ProcessId::Replica(_) => None,
-        });
-        let mistake = match mistake {
-            Some(mistake) => mistake,
-            None => format!("{} doesn't do what correct Paxos would do", self.node()?),
-        };
+        })?;
         let has_bug = !self.actual.before.world.context().options.bugs.is_empty();
         let label = if has_bug { "The bug" } else { "The flaw" };
         Some(format!("{label}: {mistake}."))
-    }
-
-    /// Returns the name of the machine that restarts, or else of the process that takes the step.
-    fn node(&self) -> Option<String> {
-        match &self.actual.action {
-            Action::Restart(machine) => Some(machine.to_string()),
-            action => action.actors().first().map(ToString::to_string),
-        }
     }
 
     fn mistake_of_acceptor(&self, id: AcceptorId) -> Option<String> {
