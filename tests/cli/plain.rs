@@ -81,7 +81,7 @@ fn invariant_violation_is_reported() {
     let lines = "option bugs +accept_lower\nelect L1\ndeliver L1>A0\ndeliver L0>A0 p1a\noption bugs +amnesia\ncrash A0\n";
     assert_in_order(
         &run_plain(&["sandbox"], lines),
-        &["The ballot_num of A0 has dropped from 0.1 to 0."],
+        &["A0 has forgotten that it promised ballot 0.1."],
     );
 }
 
@@ -91,7 +91,7 @@ fn forgotten_promise_is_announced_before_its_effect_on_the_leader() {
     assert_in_order(
         &run_plain(&["sandbox"], lines),
         &[
-            "The ballot_num of A1 has dropped",
+            "A1 has forgotten that it promised",
             "needs 2 acceptors at ballot 0.1 or higher, but has 1.",
         ],
     );

@@ -98,6 +98,9 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
                  outside the window that starts at slot {slot_out}."
             )
         }
+        Violation::PromiseDecreased { acceptor, from: Some(ballot), to: None } => {
+            format!("{acceptor} has forgotten that it promised ballot {ballot}.")
+        }
         Violation::PromiseDecreased { acceptor, from, to } => {
             let [from, to] = [from, to].map(format_ballot_num);
             format!("The ballot_num of {acceptor} has dropped from {from} to {to}.")
