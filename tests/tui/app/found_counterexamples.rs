@@ -265,6 +265,13 @@ fn faulty_step_that_affects_only_other_slots_is_not_marked() {
 }
 
 #[test]
+fn stored_run_says_that_the_search_gave_up_only_if_there_was_a_search() {
+    let mut tui = Tui::of(Session::default_sandbox());
+    tui.press("> > > > f w A 0 B").shows("The search gave up.").shows(STORED_NOTICE);
+    tui.press("B").shows(STORED_NOTICE).does_not_show("gave up");
+}
+
+#[test]
 fn election_is_blamed_if_it_misses_a_chosen_command() {
     let mut tui = slide(38, 1);
     tui.apply("option bugs +count_duplicates; elect L1; deliver L1>A2; duplicate A2>L1");

@@ -104,12 +104,25 @@ pub(crate) fn found_or_stored_counterexample(
         workspace.push(found.into());
         return Ok(FollowUp::notice(Finding::Counterexample.notice()));
     }
-    stored_counterexample(workspace)
+    open_stored_run(workspace)?;
+    // Don't say that the search found nothing. It may have found a run that was too long to show.
+    Ok(FollowUp::notice(
+        "The search gave up. This is a stored run, not yours. <kbd>End</kbd> shows the outcome.",
+    ))
+}
+
+/// Opens the stored counterexample without searching first.
+pub(crate) fn stored_counterexample(workspace: &mut Workspace) -> UpdateResult {
+    open_stored_run(workspace)?;
+    Ok(FollowUp::notice(
+        "This is a stored run, not yours. <kbd>Space</kbd> takes a step. <kbd>End</kbd> shows the \
+         outcome.",
+    ))
 }
 
 /// Opens the stored counterexample for the most recently broken rule. If that counterexample is
 /// already on screen, starts it over.
-pub(crate) fn stored_counterexample(workspace: &mut Workspace) -> UpdateResult {
+fn open_stored_run(workspace: &mut Workspace) -> Result<(), InputError> {
     let unsafe_setting = rule_to_demonstrate(workspace)?.stored_counterexample();
     let counterexample = experiment::counterexample(unsafe_setting)?.into();
     let on_screen = workspace.session()?.free_play();
@@ -118,10 +131,7 @@ pub(crate) fn stored_counterexample(workspace: &mut Workspace) -> UpdateResult {
     } else {
         workspace.push(counterexample);
     }
-    Ok(FollowUp::notice(
-        "This is a stored run, not yours. <kbd>Space</kbd> takes a step. <kbd>End</kbd> shows the \
-         outcome.",
-    ))
+    Ok(())
 }
 
 pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputError> {
