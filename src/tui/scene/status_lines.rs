@@ -187,7 +187,7 @@ pub(super) fn interactive_status_lines(
     if disclosure.shows_notes && run.step_number() == 0 {
         lines.push(StatusLine::new(Last, FIRST_STEP_ADVICE));
     }
-    if let Some(action) = input.next_action.filter(|_| !has_hit_run_size_limit(input)) {
+    if let Some(action) = input.next_action.filter(|action| may_take_step(input, action)) {
         lines.push(next_step_line(input, action, disclosure));
     }
     if let Some(explanation) = explain_stall(input) {
@@ -205,6 +205,14 @@ pub(super) fn interactive_status_lines(
         lines.push(StatusLine::new(Note, NEW_BRANCH_NOTE));
     }
     lines
+}
+
+/// Returns `false` if the run has no room for `action`, or if the open task doesn't allow it. In a
+/// task that has no deliveries left, the student can still select a message in order to read it.
+fn may_take_step(input: &SceneInput<'_>, action: &Action) -> bool {
+    let task = input.open_task();
+    !has_hit_run_size_limit(input)
+        && task.is_none_or(|task| task.allows_kind(input.run.get_or_replay(), action.kind()))
 }
 
 fn next_step_line(input: &SceneInput<'_>, action: &Action, disclosure: Disclosure) -> StatusLine {

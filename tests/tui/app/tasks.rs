@@ -36,7 +36,7 @@ fn space_requires_a_selected_message() {
 #[test]
 fn selected_message_is_not_offered_for_delivery_once_the_deliveries_are_used_up() {
     let mut tui = page("introduction", 2);
-    tui.press("2 up").shows("0 deliveries left").does_not_show("] deliver");
+    tui.press("2 up").shows("0 deliveries left").does_not_show("] deliver").does_not_show("Next:");
     tui.shows("undo the mistake").press("space").shows("1 delivery left");
 }
 
