@@ -181,6 +181,11 @@ fn menu_shows_the_title_name_and_harm_of_each_bug() {
 }
 
 #[test]
+fn key_bar_says_whether_enter_turns_the_selected_bug_on_or_off() {
+    sandbox().press("!").shows("[Enter] turn on").press("enter !").shows("[Enter] turn off");
+}
+
+#[test]
 fn unsafe_quorums_have_a_counterexample_and_are_fixed_in_the_options() {
     let mut tui = slide(28, 1);
     // Shrink the phase 1 quorum in the options, so that quorums need not overlap.

@@ -193,7 +193,7 @@ impl Overlay {
             Self::FaultMenu(menu) if menu.rows().is_empty() => (Vec::new(), "close"),
             Self::FaultMenu(_) => (vec![select, confirm("open")], "close"),
             Self::Picker(picker) => {
-                let mut hints = vec![select, confirm("open")];
+                let mut hints = vec![select, confirm(picker.confirm_label())];
                 hints.extend_from_slice(picker.shortcuts());
                 (hints, "close")
             }

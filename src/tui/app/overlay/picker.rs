@@ -67,6 +67,8 @@ pub struct PickerEntry {
     pub folder: Option<String>,
     /// The result of picking the entry, or `None` if it is a folder.
     command: Option<AppCommand>,
+    /// The key bar's label for Enter, if it isn't "open".
+    confirm_label: Option<&'static str>,
     /// Additional keys that work while the entry is selected.
     shortcuts: Vec<KeyHint>,
 }
@@ -98,6 +100,11 @@ impl PickerEntry {
 
     pub(crate) fn with_status(mut self, status: impl Into<String>) -> Self {
         self.status = status.into();
+        self
+    }
+
+    pub(crate) const fn with_confirm_label(mut self, label: &'static str) -> Self {
+        self.confirm_label = Some(label);
         self
     }
 
@@ -324,6 +331,11 @@ impl Picker {
             return entry.detail.clone();
         }
         format!("**{}**\n\n{}", escape_markdown(&entry.label), entry.detail)
+    }
+
+    /// Returns the key bar's label for Enter, which says what picking the selected entry does.
+    pub(super) fn confirm_label(&self) -> &'static str {
+        self.selected_entry().and_then(|entry| entry.confirm_label).unwrap_or("open")
     }
 
     /// Returns the extra keys that work on the selected entry, such as Delete on a saved run.

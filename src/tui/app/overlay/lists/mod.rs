@@ -159,13 +159,14 @@ pub(crate) fn bug_picker(options: &ProtocolOptions) -> Picker {
     let mut bugs = Bug::ALL.to_vec();
     bugs.sort_by_key(|bug| bug.group());
     let entries = bugs.iter().map(|bug| {
-        let (change, status) = if options.has_bug(*bug) {
-            (SetChange::Remove(*bug), "ON")
+        let (change, status, confirm_label) = if options.has_bug(*bug) {
+            (SetChange::Remove(*bug), "ON", "turn off")
         } else {
-            (SetChange::Add(*bug), "off")
+            (SetChange::Add(*bug), "off", "turn on")
         };
         PickerEntry::new(bug.title(), Action::SetOption(OptionChange::Bugs(change)).into())
             .with_status(status)
+            .with_confirm_label(confirm_label)
             .with_group(bug.group().to_string())
             .with_phrasings(vec![bug.name().to_owned()])
             .with_keywords(bug.name().replace('_', " "))
