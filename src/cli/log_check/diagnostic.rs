@@ -280,15 +280,17 @@ impl LogRule {
             }
             Self::QuorumOfPromises => {
                 "using a quorum that is too small, counting a duplicated p1b twice, counting a \
-                 stale p1b from an earlier ballot, or counting a rejection"
+                 stale p1b from an earlier ballot, counting a rejection, or staying active after a \
+                 preemption"
             }
             Self::PromisesCoverSlot => {
                 "mistaking a garbage-collected slot for a free one, because the p1b has no vote \
                  for it"
             }
             Self::HighestReportedCommand => {
-                "preferring the leader's own proposal, merging the p1b replies without comparing \
-                 ballots slot by slot, or counting a stale or duplicated p1b"
+                "preferring the leader's own proposal, using only the last p1b, merging the p1b \
+                 replies without comparing ballots slot by slot, or counting a stale or duplicated \
+                 p1b"
             }
             Self::QuorumOfVotes => {
                 "using a quorum that is too small, counting a duplicated p2b twice, counting a \

@@ -118,7 +118,8 @@ impl QuorumCheck<'_> {
     fn no_promises_error(&self, proposal: &PValueEvent, line: &LogLine) -> LogError {
         let (name, ballot) = (sanitize_node_name(&proposal.node), proposal.ballot);
         let message = format!("{name} proposes in ballot {ballot}, which no acceptor has promised");
-        let causes = "skipping phase 1, not logging the promises, or counting stale p1b replies";
+        let causes = "skipping phase 1, not logging the promises, counting stale p1b replies, or \
+                      staying active after a preemption";
         let help = "only the lowest ballot of all may skip phase 1; if this is that ballot, log a \
                     promise for it from each acceptor right after `cluster`";
         let error = LogError::violation_with_causes(LogRule::QuorumOfPromises, message, causes)

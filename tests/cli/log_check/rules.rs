@@ -161,7 +161,7 @@ fn proposing_a_lower_ballots_command_cites_the_conflicting_promises() {
    |                                                                  ^^^
    |
    = rule: a leader proposes the command with the highest reported ballot (needed for PMMC invariant C2)
-   = usual causes: preferring the leader's own proposal, merging the p1b replies without comparing ballots slot by slot, or counting a stale or duplicated p1b
+   = usual causes: preferring the leader's own proposal, using only the last p1b, merging the p1b replies without comparing ballots slot by slot, or counting a stale or duplicated p1b
    = see: paxoscope lesson preemption"#;
     assert_eq!(log.assert_breaks(LogRule::HighestReportedCommand), expected);
 }
@@ -219,6 +219,7 @@ fn missing_quorum_error_names_the_usual_causes_and_unlogged_local_messages() {
     let text =
         promised.clone().propose("A0", [0, 0], 1, "A").assert_breaks(LogRule::QuorumOfPromises);
     assert!(text.contains("counting a stale p1b"), "{text}");
+    assert!(text.contains("staying active after a preemption"), "{text}");
     assert!(text.contains("must log that promise too"), "{text}");
     for proposer in ["L0", "A1"] {
         let text = promised
