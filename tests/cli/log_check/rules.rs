@@ -45,6 +45,15 @@ fn vote_without_a_promise_raises_the_ballot() {
 }
 
 #[test]
+fn promise_that_reports_only_an_older_vote_gets_the_ballot_of_the_missing_one() {
+    let log = split_vote().promise("A0", [1, 0], &[([0, 0], 1, "A")]).promise("A2", [1, 0], &[]);
+    let log = log.propose("L0", [1, 0], 1, "A").vote("A0", [1, 0], 1, "A");
+    let log = log.promise("A0", [1, 1], &[([0, 0], 1, "A")]);
+    let text = log.assert_breaks(LogRule::ReportsHighestVotes);
+    assert!(text.contains(r#"its vote for "A" in slot 1 from ballot [1, 0]"#), "{text}");
+}
+
+#[test]
 fn vote_below_the_promise_fails() {
     split_vote().vote("A2", [0, 0], 1, "A").assert_breaks(LogRule::VoteNotBelowBallot);
 }
