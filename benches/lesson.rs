@@ -4,7 +4,7 @@
 //! Peak memory can be measured only for the whole process, so this program goes through the lesson
 //! once instead of using Divan.
 
-#![allow(clippy::expect_used, missing_docs)]
+#![allow(missing_docs)]
 
 mod memory;
 

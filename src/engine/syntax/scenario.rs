@@ -257,7 +257,7 @@ impl Scenario {
     }
 
     /// Serializes the scenario, with one action per line, in a form that [`Self::parse`] accepts.
-    #[expect(clippy::expect_used, clippy::missing_panics_doc, reason = "serialization cannot fail")]
+    #[expect(clippy::missing_panics_doc, reason = "serialization cannot fail")]
     pub fn to_ron(&self) -> String {
         let mut scenario = self.clone();
         scenario.sanitize_texts();
@@ -370,7 +370,6 @@ impl Serialize for Cluster {
 }
 
 /// Formats the cluster and options of `setup` on one line, as they would be written in a file.
-#[expect(clippy::expect_used, reason = "serialization cannot fail")]
 pub(crate) fn format_cluster_and_options(setup: &Setup) -> String {
     let one_line = PrettyConfig::new().depth_limit(0);
     let cluster = ron_options()
