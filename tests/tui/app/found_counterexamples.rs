@@ -134,7 +134,8 @@ fn chosen_commands(tui: &Tui, slot: u32) -> Vec<String> {
 fn every_broken_rule_shows_its_harm_on_the_slides() {
     let mut found_count = 0;
     let cases = iproduct!(Breach::all(), [20, 23, 31, 32, 33, 36, 37, 38]);
-    for (breach, number) in sample_in_debug_build(cases) {
+    let cases = sample_in_debug_build(cases).collect_vec();
+    for &(breach, number) in &cases {
         let mut tui = slide(number, 1);
         breach.commit(&mut tui);
         tui.shows("Press B to see").shows("[B] break");
@@ -146,14 +147,16 @@ fn every_broken_rule_shows_its_harm_on_the_slides() {
             }
         }
     }
-    assert!(found_count > 0);
+    // The search finds a run in more than a third of the cases.
+    assert!(found_count >= cases.len() / 4, "{found_count} of {}", cases.len());
 }
 
 #[test]
 fn every_broken_rule_shows_its_harm_after_random_steps() {
     let breaches = Breach::all();
     let mut found_count = 0;
-    for seed in seeds(scaled_case_count(150)) {
+    let case_count = scaled_case_count(150);
+    for seed in seeds(case_count) {
         let mut tui = slide([20, 29, 32, 38][seed as usize % 4], 1);
         let mut schedule = Schedule::new(seed, Schedule::FAULTS);
         let breach = breaches[seed as usize % breaches.len()];
@@ -162,9 +165,10 @@ fn every_broken_rule_shows_its_harm_after_random_steps() {
             let line = format_action(&schedule.next(tui.world()).unwrap(), tui.world());
             tui.enter(":", &line);
         }
-        found_count += usize::from(check_counterexample(&mut tui, breach));
+        found_count += u64::from(check_counterexample(&mut tui, breach));
     }
-    assert_default_seeds_cover(found_count > 0, found_count);
+    // The search finds a run in about a fifth of the cases.
+    assert_default_seeds_cover(found_count >= case_count / 10, (found_count, case_count));
 }
 
 #[test]
