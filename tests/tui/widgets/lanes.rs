@@ -431,8 +431,8 @@ fn next_label_is_the_only_bold_one_when_a_dot_leaves_no_room_for_its_tag() {
     assert_eq!(bold.collect_vec(), [tui.next_message().unwrap()], "{screen}");
 }
 
-/// Asserts that the acceptors' boxes lend a blank row to a lane that needs it, and that no pvalue is
-/// hidden as a result. Returns `true` if the lane has borrowed a row.
+/// Asserts that the acceptors' boxes lend a blank row to a lane that needs it, and that no pvalue
+/// is hidden as a result. Returns `true` if the lane has borrowed a row.
 fn assert_lane_borrows_only_a_blank_row(screen: &DrawnScreen) -> bool {
     let boxes = screen.acceptor_areas();
     let (lane_rows, text_rows) = (screen.rows_above_acceptors(), boxes[0].height - 2);

@@ -434,8 +434,8 @@ impl Picker {
         listed.unique().take(MAX_MATCHES_FOR_QUESTION).collect()
     }
 
-    /// Returns the indices of the `matches` that [match `text` directly](PickerEntry::is_direct_match),
-    /// in list order.
+    /// Returns the indices of the `matches` that
+    /// [match `text` directly](PickerEntry::is_direct_match), in list order.
     fn direct_matches(&self, matches: &[Match], text: &str) -> Vec<usize> {
         let indices = matches.iter().map(|found| found.index);
         indices.filter(|&index| self.entries[index].is_direct_match(text)).sorted().collect()

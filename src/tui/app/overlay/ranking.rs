@@ -152,8 +152,8 @@ impl Document {
     }
 }
 
-/// Returns the documents that match any word of `query`, best first. Documents with
-/// equal scores keep their order.
+/// Returns the documents that match any word of `query`, best first. Documents with equal scores
+/// keep their order.
 pub(super) fn rank(documents: &[Document], query: &Query) -> Vec<Match> {
     let count = documents.len() as f32;
     let average_length = documents.iter().map(Document::length).sum::<f32>() / count;
