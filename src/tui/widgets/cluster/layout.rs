@@ -163,10 +163,10 @@ impl<'a> ClusterLayout<'a> {
         grid_width: Option<u16>,
         measure: MeasureNeededRows,
     ) -> Option<Self> {
-        let lay_out =
+        let arrange =
             |bands, grid_width| Self::from_role_bands(picture, bands, area, grid_width, measure);
-        let mut layout = lay_out(visible_role_bands(picture), grid_width)
-            .or_else(|| lay_out(bands_with_replicas_beside_leaders(picture)?, None))?;
+        let mut layout = arrange(visible_role_bands(picture), grid_width)
+            .or_else(|| arrange(bands_with_replicas_beside_leaders(picture)?, None))?;
         layout.lend_row_to_acceptors_lane();
         Some(layout)
     }
