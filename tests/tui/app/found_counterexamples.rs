@@ -236,7 +236,7 @@ fn unsafe_quorums_are_blamed_at_the_last_election() {
             "The flaw: a phase 1 quorum of {first} need not overlap a phase 2 quorum of {second}."
         ));
         assert!(tui.is_active(1) && !tui.run_tree().state().violates_agreement());
-        tui.press("end").has_caption("L1's quorum had no voter for A in ballot 0.0");
+        tui.press("end").has_caption("L1's phase 1 missed the acceptors that chose A");
     }
 }
 
@@ -250,13 +250,13 @@ fn vote_that_a_later_vote_for_the_same_command_has_replaced_is_not_called_forgot
 }
 
 #[test]
-fn quorum_that_includes_an_earlier_voter_is_blamed_only_for_the_ballot_that_chose() {
+fn quorum_that_includes_an_earlier_voter_is_blamed_for_missing_those_that_chose() {
     let mut tui = Tui::sandbox(Cluster { acceptors: 5, ..Cluster::default() });
     tui.press("o down left enter");
     tui.apply("propose L0 1 A; propose L1 1 B; elect L0; phase1 L0 A0 A1 A2 A3 A4; phase2 L0 A4");
     tui.apply("elect L1; phase1 L1 A2 A3; phase2 L1 A3");
     tui.apply("elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0 A1 A2");
-    tui.press("B end").has_caption("L1's quorum had no voter for A in ballot 1.0");
+    tui.press("B end").has_caption("L1's phase 1 missed the acceptors that chose A");
 }
 
 #[test]

@@ -125,8 +125,8 @@ impl<'a> BrokenRun<'a> {
         match promises.iter().find(|&&(acceptor, _)| voters.contains(acceptor)) {
             Some(&(voter, promise)) => self.describe_unreported_vote(voter, promise, chosen),
             None => Some(format!(
-                "{leader}'s quorum had no voter for {} in ballot {}",
-                chosen.command, chosen.ballot
+                "{leader}'s phase 1 missed the acceptors that chose {}",
+                chosen.command
             )),
         }
     }
