@@ -193,7 +193,7 @@ fn unsafe_quorums_have_a_counterexample_and_are_fixed_in_the_options() {
     tui.shows("[B]").shows("or o to change them").does_not_show("[F]");
     tui.press("F").shows("Press o");
     tui.press("B").shows(" Counterexample  ");
-    tui.press("space").shows("Shrinking phase 2 instead is just as unsafe");
+    tui.press("space").shows("only one in phase 2 would be just as unsafe");
     assert_shows_conflicting_logs(tui.press("end"));
     assert!(tui.run_tree().state().violates_agreement());
     assert_eq!(enabled_bugs(&tui), []);
