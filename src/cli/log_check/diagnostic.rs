@@ -280,8 +280,8 @@ impl LogRule {
             }
             Self::QuorumOfPromises => {
                 "using a quorum that is too small, counting a duplicated p1b twice, counting a \
-                 stale p1b from an earlier ballot, counting a rejection, or staying active after a \
-                 preemption"
+                 stale p1b from an earlier ballot, counting a rejection, or staying active after \
+                 moving to a new ballot"
             }
             Self::PromisesCoverSlot => {
                 "mistaking a garbage-collected slot for a free one, because the p1b has no vote \

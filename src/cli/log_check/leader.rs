@@ -119,7 +119,7 @@ impl QuorumCheck<'_> {
         let (name, ballot) = (sanitize_node_name(&proposal.node), proposal.ballot);
         let message = format!("{name} proposes in ballot {ballot}, which no acceptor has promised");
         let causes = "skipping phase 1, not logging the promises, counting stale p1b replies, or \
-                      staying active after a preemption";
+                      staying active after moving to a new ballot";
         let help = "only the lowest ballot of all may skip phase 1; if this is that ballot, log a \
                     promise for it from each acceptor right after `cluster`";
         let error = LogError::violation_with_causes(LogRule::QuorumOfPromises, message, causes)

@@ -228,7 +228,7 @@ fn missing_quorum_error_names_the_usual_causes_and_unlogged_local_messages() {
     let text =
         promised.clone().propose("A0", [0, 0], 1, "A").assert_breaks(LogRule::QuorumOfPromises);
     assert!(text.contains("counting a stale p1b"), "{text}");
-    assert!(text.contains("staying active after a preemption"), "{text}");
+    assert!(text.contains("staying active after moving to a new ballot"), "{text}");
     assert!(text.contains("must log that promise too"), "{text}");
     for proposer in ["L0", "A1"] {
         let text = promised
