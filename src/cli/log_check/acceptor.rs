@@ -209,11 +209,16 @@ impl AcceptorRecord {
             return Ok(());
         };
         let (name, command) = (&self.name, sanitize_and_quote(&vote.command));
-        let mut message = format!("{name} does not report its vote for {command} in slot {slot}");
         // Name the ballot if the promise has an older vote, which may be for the same command.
-        if reported.iter().any(|&(reported_slot, _)| reported_slot == slot) {
-            message += &format!(" from ballot {}, but only an older vote", vote.ballot);
-        }
+        let message = if reported.iter().any(|&(reported_slot, _)| reported_slot == slot) {
+            format!(
+                "{name} reports an older vote in slot {slot} instead of its vote for {command} in \
+                 ballot {}",
+                vote.ballot
+            )
+        } else {
+            format!("{name} does not report its vote for {command} in slot {slot}")
+        };
         let label = format!("its highest vote in slot {slot}");
         let mut error = LogError::violation(LogRule::ReportsHighestVotes, message)
             .with_offending_span(line.field_span("accepted"))

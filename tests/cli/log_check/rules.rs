@@ -50,7 +50,7 @@ fn promise_that_reports_only_an_older_vote_gets_the_ballot_of_the_missing_one() 
     let log = log.propose("L0", [1, 0], 1, "A").vote("A0", [1, 0], 1, "A");
     let log = log.promise("A0", [1, 1], &[([0, 0], 1, "A")]);
     let text = log.assert_breaks(LogRule::ReportsHighestVotes);
-    assert!(text.contains(r#"its vote for "A" in slot 1 from ballot [1, 0]"#), "{text}");
+    assert!(text.contains(r#"instead of its vote for "A" in ballot [1, 0]"#), "{text}");
 }
 
 #[test]
