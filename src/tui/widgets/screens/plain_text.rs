@@ -52,7 +52,7 @@ pub(super) fn overlay_passages(overlay: &Overlay) -> Vec<String> {
         Overlay::Picker(picker) => {
             let filter = match overlay.text_input() {
                 Some(_) if typed.is_empty() => {
-                    "Type to filter, select with up and down, and pick with Enter.".to_owned()
+                    "Type to filter, select with up and down, and confirm with Enter.".to_owned()
                 }
                 Some(_) => format!("Filter: {typed}"),
                 None => String::new(),
