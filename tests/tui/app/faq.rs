@@ -439,11 +439,13 @@ fn common_questions_in_a_students_words_list_their_entry_first() {
         ("can a wiped acceptor catch up", "What if an acceptor loses its disk?"),
         ("what do i put in p1b", "What do p1a, p1b, p2a and p2b mean?"),
         ("why give up after a single rejection", "Why give up after one rejection?"),
-        ("can two leaders have the same ballot", "How are ballot numbers kept unique?"),
+        ("why do we need rejections", "Are rejections needed at all?"),
+        ("is one acceptor enough", "Why does Paxos need a majority?"),
+        ("could two leaders have the same ballot", "How are ballot numbers kept unique?"),
         ("is slot 2 ever decided before slot 1?", "Can slots be decided out of order?"),
-        ("what if an operation is not deterministic", "Must commands be deterministic?"),
+        ("what if my operation is not deterministic", "Must commands be deterministic?"),
         ("why doesnt p1a have a slot number", "Why can phase 1 be skipped for later slots?"),
-        ("why does paxos need proposal numbers", "How are ballot numbers kept unique?"),
+        ("why do we need proposal numbers", "How are ballot numbers kept unique?"),
     ];
     let hits = questions.map(|(query, title)| (query, title, listed(&search(query)).remove(0)));
     let misses: Vec<_> = hits.iter().filter(|(_, title, first)| title != first).collect();
