@@ -243,7 +243,8 @@ fn split_words(text: &str, weight: f32) -> Vec<Word> {
         text.to_lowercase().replace("phase 1", "phase phase1").replace("phase 2", "phase phase2");
     // Keep `no-op` as one word, so that its first half doesn't match the word "no".
     let text = text.replace("no-op", "noop");
-    // Add a word for the term `exactly once`, because the FAQ ignores "exactly" in a question.
+    // Also add the term `exactly once` as one word. The FAQ ignores "exactly" in a question, and
+    // would otherwise search only for "once".
     let text = text.replace("exactly-once", "exactly once");
     let text = text.replace("exactly once", "exactly_once exactly once");
     let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
