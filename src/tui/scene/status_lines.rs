@@ -207,8 +207,9 @@ pub(super) fn interactive_status_lines(
     lines
 }
 
-/// Returns `false` if the run has no room for `action`, or if the open task doesn't allow it. In a
-/// task that has no deliveries left, the student can still select a message in order to read it.
+/// Returns `false` if the run has reached its size limit, or if the open task doesn't allow
+/// `action`. The latter happens when a student who has used up the task's deliveries selects a
+/// message to read it.
 fn may_take_step(input: &SceneInput<'_>, action: &Action) -> bool {
     let task = input.open_task();
     !has_hit_run_size_limit(input)

@@ -16,7 +16,8 @@
 //! - In a task, a lane of height zero gets a row if the student sends a message through it.
 //! - In free play with several leaders, the acceptors' boxes may
 //!   [lend a blank row](ClusterLayout::lend_row_to_acceptors_lane) to their lane. Their top border
-//!   then moves whenever that row becomes needed or blank. In a typical run, it moves only once.
+//!   moves up when a box needs that row for its text, and down when the row is blank again. In a
+//!   typical run, it moves only once.
 //!
 //! Every box and lane starts at its minimum height, and grows toward a *comfortable* height that
 //! suits a typical run. Spare rows are handed out from the acceptors upward, in two rounds. In the
