@@ -40,6 +40,11 @@ pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Ve
     messages
 }
 
+/// Returns `true` if the picture for `input` folds some messages of a crowd into dots.
+pub(crate) fn has_folded_crowd(input: &SceneInput<'_>) -> bool {
+    message_views(input, &Story::of(input)).iter().any(MessageView::is_folded_in_crowd)
+}
+
 /// Returns the messages in flight, oldest first, then the lost ones, and last the delivered one.
 fn list_messages<'a>(
     run: &'a RunTree,

@@ -41,6 +41,7 @@ mod wires_and_tags;
 
 pub use disclosure::Spoiler;
 pub use input::{SceneInput, ScreenKind, Selection, SourcePage};
+pub(crate) use messages::has_folded_crowd;
 use picture::ClusterPicture;
 pub use queries::{
     just_sent_messages, main_content, messages_by_box, reports_new_violation, shown_delivery,

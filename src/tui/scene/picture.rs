@@ -128,8 +128,7 @@ impl ClusterPicture<'_> {
 
     /// Returns `true` if some deliverable messages are drawn as dots because they are in a crowd.
     pub fn has_crowd_drawn_as_dots(&self) -> bool {
-        let mut deliverable = self.messages.iter().filter(|message| message.is_deliverable());
-        deliverable.any(|message| message.prominence == Prominence::Folded)
+        self.messages.iter().any(MessageView::is_folded_in_crowd)
     }
 
     /// Returns the box of `process`, if it has one.
@@ -314,6 +313,11 @@ impl MessageView<'_> {
     /// Returns `true` unless the message has been merged into the label of another.
     pub const fn has_own_label(&self) -> bool {
         !matches!(self.prominence, Prominence::Merged)
+    }
+
+    /// Returns `true` if the message is folded because it is in a crowd, and not because it is held.
+    pub(super) const fn is_folded_in_crowd(&self) -> bool {
+        self.is_deliverable() && matches!(self.prominence, Prominence::Folded)
     }
 
     /// Returns `true` if the message is marked as a rejection.

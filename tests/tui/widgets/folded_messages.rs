@@ -4,7 +4,7 @@
 //! A label looks like `3▾ L0 p1a(0.0)`. A dot looks like `3●`, or like `3● L0 p1a` if it is alone.
 //! In each case, the key 3 delivers the message.
 
-use itertools::Itertools;
+use itertools::{Itertools, izip};
 use paxoscope::engine::protocol::{Cluster, ProcessId};
 use paxoscope::engine::timeline::anchor_in_flight;
 use paxoscope::tui::app::Session;
@@ -15,9 +15,9 @@ use ratatui::layout::Rect;
 
 use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{
-    DrawnScreen, cluster, continue_at_random, sandbox, sandbox_after, slide,
+    DrawnScreen, after_keys, cluster, continue_at_random, sandbox, sandbox_after, slide,
 };
-use crate::{reduced_in_debug_build, scaled_case_count};
+use crate::{assert_default_seeds_cover, reduced_in_debug_build, scaled_case_count};
 
 /// Opens a sandbox in which three p1a messages wait at each acceptor. The last step is an unrelated
 /// crash. Otherwise the messages sent by the last step would keep their labels.
@@ -46,11 +46,88 @@ fn crowd_has_labels_for_the_broadcast_of_the_next_message_and_numbered_dots_for_
 
 #[test]
 fn choosing_a_message_unfolds_a_crowd_until_the_program_picks_a_step() {
-    for choice in ["9", "down", "down space", "d", "d 9", "d esc"] {
+    for choice in ["9", "down", "down down", "down down space", "d", "d 9", "d esc"] {
         let mut tui = crowd();
         assert!(!is_folded(tui.press(choice)), "{choice}");
         assert!(!is_folded(tui.press("esc c R 0")), "{choice}");
         assert!(is_folded(tui.press("space")), "{choice}");
+    }
+}
+
+#[test]
+fn first_arrow_key_only_unfolds_a_crowd_and_the_second_selects_a_message() {
+    for arrow in ["down", "up"] {
+        let mut tui = slide(32, 1);
+        let next = tui.press("p L 0").next_message().cloned();
+        assert!(is_folded(&tui));
+        assert!(!is_folded(tui.press(arrow)), "{arrow}");
+        assert_eq!(tui.next_message(), next.as_ref(), "{arrow}");
+        assert_ne!(tui.press(arrow).next_message(), next.as_ref(), "{arrow}");
+    }
+    assert_eq!(
+        slide(32, 1).press("p L 0 down space").text(),
+        slide(32, 1).press("p L 0 space").text()
+    );
+}
+
+#[test]
+fn first_arrow_key_selects_a_message_if_the_only_dots_are_held_messages() {
+    let mut tui = sandbox_after("elect L0; crash A2");
+    let next = tui.shows("● held").next_message().cloned();
+    assert_ne!(tui.press("down").next_message(), next.as_ref());
+}
+
+#[test]
+fn unfolding_a_crowd_pauses_autoplay() {
+    let mut tui = crowd();
+    let step = tui.press("g down").step_number();
+    tui.wait(10_000);
+    assert_eq!(tui.step_number(), step);
+    assert!(!is_folded(&tui));
+}
+
+/// Plays a random run after `opening_keys`, and then replays its recording. Wherever a crowd is
+/// folded, presses `keys`. Returns the screens that follow, first for the run and then for the
+/// replay.
+fn screens_after_keys_at_crowds(seed: u64, opening_keys: &str, keys: &str) -> [Vec<String>; 2] {
+    let mut in_run = Vec::new();
+    let mut recording = None;
+    continue_at_random(after_keys(sandbox(), opening_keys), seed, |tui| {
+        if is_folded(tui) {
+            in_run.push(tui.press(keys).text());
+        }
+        recording = Some(tui.run_tree().clone());
+    });
+
+    let mut in_replay = Vec::new();
+    let mut tui = Tui::run(&recording.unwrap());
+    tui.press("home");
+    while tui.run_tree().steps_ahead() > 0 {
+        if is_folded(&tui) {
+            in_replay.push(tui.press(keys).text());
+        } else {
+            tui.press("space");
+        }
+    }
+    [in_run, in_replay]
+}
+
+#[test]
+fn unfolding_a_crowd_does_not_change_what_space_does() {
+    for opening_keys in ["e L 0 e L 1", "D", "t e L 0 e L 1"] {
+        let mut crowd_counts = [0, 0];
+        let arrows = ["down space", "up space"].into_iter().cycle();
+        for (seed, keys) in crate::seeds(scaled_case_count(4)).zip(arrows) {
+            let expected = screens_after_keys_at_crowds(seed, opening_keys, "space");
+            let actual = screens_after_keys_at_crowds(seed, opening_keys, keys);
+            for (count, expected, actual) in izip!(&mut crowd_counts, expected, actual) {
+                for (expected, actual) in expected.iter().zip_eq(&actual) {
+                    assert!(actual == expected, "seed {seed}, {keys}:\n{actual}\n{expected}");
+                }
+                *count += expected.len();
+            }
+        }
+        assert_default_seeds_cover(!crowd_counts.contains(&0), (opening_keys, crowd_counts));
     }
 }
 

@@ -21,7 +21,7 @@ use crate::engine::timeline::{RunTree, run_from_scenario_until_error, scenario_f
 use crate::engine::wording::join_with_and;
 use crate::lesson::format::Lesson;
 use crate::lesson::{LessonFrame, LessonProgress, ShownRun, frames_for_page, lesson_frames};
-use crate::tui::scene::SceneInput;
+use crate::tui::scene::{SceneInput, has_folded_crowd};
 use free_play::{AutoplaySpeed, FreePlay, experiment, navigation};
 use guide::{AfterLastFrame, Guide, earlier_work_label, position_label};
 use selector::{MessageSelector, message_with_digit, neighbor_of_next_message};
@@ -467,8 +467,8 @@ impl Session {
 
 /// Changing a session.
 impl Session {
-    /// Selects a message, or moves through the run or the lesson. Returns the notice to show, if
-    /// any.
+    /// Unfolds or selects messages, or moves through the run or the lesson. Returns the notice to
+    /// show, if any.
     pub(super) fn handle_move(
         &mut self,
         movement: Move,
@@ -477,7 +477,7 @@ impl Session {
         if let Some(direction) = movement.vertical_direction()
             && self.is_interactive()
         {
-            self.select_neighbor(direction)?;
+            self.unfold_or_select_neighbor(direction)?;
             return Ok(None);
         }
         self.selector.deselect();
@@ -494,9 +494,18 @@ impl Session {
         }
     }
 
-    fn select_neighbor(&mut self, direction: CycleDirection) -> Result<(), InputError> {
-        let envelope = neighbor_of_next_message(&self.scene_input(), direction)?;
-        self.selector.select(envelope);
+    /// Unfolds the picture's [crowds](crate::tui::scene::picture) if any are folded, and otherwise
+    /// selects the neighboring message in `direction`. Either way, pauses autoplay.
+    ///
+    /// Unfolding selects nothing, so that the user can read the labels without changing the step
+    /// that Space takes.
+    fn unfold_or_select_neighbor(&mut self, direction: CycleDirection) -> Result<(), InputError> {
+        if has_folded_crowd(&self.scene_input()) {
+            self.selector.set_choosing_by_hand(true);
+        } else {
+            let envelope = neighbor_of_next_message(&self.scene_input(), direction)?;
+            self.selector.select(envelope);
+        }
         if let Mode::FreePlay(play) = &mut self.mode {
             play.pause();
         }
