@@ -83,6 +83,8 @@ pub struct ClusterPicture<'a> {
     pub pictures_of_all_page_steps: Vec<Self>,
     /// Whether garbage collection is on.
     pub collects_garbage: bool,
+    /// Whether the leaders are set to duel, which means that a preempted leader retries at once.
+    pub is_duel: bool,
     /// Whether crowds fold. They do in free play, except during timed autoplay and while the user
     /// is choosing messages by hand.
     pub folds_crowds: bool,

@@ -17,7 +17,7 @@ use super::votes::{chosen_headline, slot_with_votes, vote_grid};
 use super::{NarrationStyle, Scene, TextPlacement};
 use crate::engine::narration::pseudocode::OwnerCode;
 use crate::engine::narration::{HideableConcept, SafetyStatus, ViewOptions};
-use crate::engine::protocol::ProcessId;
+use crate::engine::protocol::{OnPreempted, ProcessId};
 use crate::engine::sim::{Action, Detail, Notation, ProcessField, ProgressVerdict, Step};
 use crate::lesson::LessonFrame;
 use crate::lesson::format::{LessonTrack, PageKind, PagePanel};
@@ -250,6 +250,7 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         shows_details: view.shows_concept(HideableConcept::SandboxDetails),
         pictures_of_all_page_steps: Vec::new(),
         collects_garbage: world.context().options.garbage_collection,
+        is_duel: world.context().options.on_preempted == OnPreempted::Rescout,
         folds_crowds: story.folds_crowds,
         is_timed_autoplay: input.is_timed_autoplay(),
     }

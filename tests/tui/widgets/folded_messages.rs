@@ -304,9 +304,36 @@ fn lone_dot_keeps_its_words_from_step_to_step_and_can_be_clicked() {
 }
 
 #[test]
-fn two_dots_say_what_they_are_in_a_takeover_but_not_in_a_duel() {
+fn two_dots_say_what_they_are_in_a_takeover() {
     sandbox().press("v end space").shows("3● L0 p2a  ▼ 6● L1 p1a");
-    sandbox().press("D").repeat("space", 29).shows("1● 3●");
+}
+
+/// Returns the text of each dot on the screen, without its digit: `● L0 p1a`, or just `●`.
+fn texts_of_dots(tui: &Tui) -> Vec<String> {
+    let screen = DrawnScreen::of(tui);
+    screen.dots().map(|(_, area)| screen.text_in(area)).sorted().collect()
+}
+
+#[test]
+fn six_dots_say_what_they_are_in_a_duel() {
+    let mut tui = slide(31, 1);
+    tui.press("D > > > > space");
+    assert_eq!(texts_of_dots(&tui), [["● L0 p2a"; 3], ["● L1 p2a"; 3]].concat());
+}
+
+#[test]
+fn six_dots_are_bare_until_an_option_turns_the_race_into_a_duel() {
+    let mut tui = crowd();
+    assert_eq!(texts_of_dots(&tui), ["●"; 6]);
+    tui.apply("option on_preempted rescout");
+    assert_eq!(texts_of_dots(&tui), [["● L0 p1a"; 3], ["● L1 p1a"; 3]].concat());
+}
+
+#[test]
+fn ten_dots_are_bare_even_in_a_duel() {
+    let mut tui = Tui::sandbox(cluster(5, 2, 2));
+    tui.resize(190, 50).apply("elect L0; elect L1; elect L0; option on_preempted rescout");
+    assert_eq!(texts_of_dots(&tui), ["●"; 10]);
 }
 
 #[test]
@@ -334,7 +361,7 @@ fn preemption_spells_out_the_ballot_that_was_rejected() {
 #[test]
 fn next_message_says_so_even_if_a_new_broadcast_has_folded_it() {
     let mut tui = sandbox();
-    tui.resize(100, 30).press("D").repeat("space", 22).shows("5● next");
+    tui.resize(100, 30).press("D").repeat("space", 22).shows("5● ✗ next");
     tui.repeat("space", 6).shows("4● p1a next");
 }
 

@@ -11,10 +11,14 @@ use super::layout::ClusterLayout;
 use crate::engine::protocol::ProcessId;
 use crate::tui::scene::picture::{ClusterPicture, MessageView, Prominence, Rejection, Stroke};
 
-/// The maximum number of folded messages in a [quiet](Lane::is_quiet) lane. With three acceptors, a
-/// takeover leaves up to four messages and counts as quiet. A duel has up to six, which is over the
-/// limit.
+/// The maximum number of folded messages in a [quiet](Lane::is_quiet) lane, except in a duel. With
+/// three acceptors, a takeover leaves up to four messages. In a busier race, the descriptions would
+/// press against the arrowheads of a broadcast.
 const MAX_FOLDED_IN_QUIET_LANE: usize = 4;
+/// The same maximum in a [duel](ClusterPicture::is_duel), in which two leaders may each have a
+/// folded message at each of three acceptors. With more messages, the descriptions would run
+/// together.
+const MAX_FOLDED_IN_QUIET_LANE_OF_DUEL: usize = 6;
 
 /// The messages of one lane, on one side of a partition.
 pub(super) struct Lane<'a> {
@@ -80,9 +84,15 @@ impl<'a> Lane<'a> {
         let stacks = waiting.chunk_by(|one, other| one.column.area == other.column.area);
         let folded =
             waiting.iter().filter(|message| message.view().prominence == Prominence::Folded);
+        let picture = messages[0].label.picture;
+        let max_folded = if picture.is_duel {
+            MAX_FOLDED_IN_QUIET_LANE_OF_DUEL
+        } else {
+            MAX_FOLDED_IN_QUIET_LANE
+        };
         Self {
-            is_quiet: folded.count() <= MAX_FOLDED_IN_QUIET_LANE,
-            picture: messages[0].label.picture,
+            is_quiet: folded.count() <= max_folded,
+            picture,
             area: messages[0].column.lane,
             delivered: delivered.pop(),
             stacks: stacks.map(<[_]>::to_vec).collect(),
