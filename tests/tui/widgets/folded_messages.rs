@@ -1,8 +1,8 @@
 //! How a crowd of messages at an acceptor is drawn: most of the labels fold into dots. These terms
 //! are defined in `src/tui/scene/picture.rs`.
 //!
-//! A label looks like `3▾ L0 p1a(0.0)`. A dot looks like `3●`, or like `3● L0 p1a` if it is alone.
-//! In each case, the key 3 delivers the message.
+//! A label looks like `3▾ L0 p1a(0.0)`. A dot looks like `3●`, or like `3● L0 p1a` if there are
+//! only a few dots. In each case, the key 3 delivers the message.
 
 use itertools::{Itertools, izip};
 use paxoscope::engine::protocol::{Cluster, ProcessId};
@@ -17,7 +17,9 @@ use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{
     DrawnScreen, after_keys, cluster, continue_at_random, sandbox, sandbox_after, slide,
 };
-use crate::{assert_default_seeds_cover, reduced_in_debug_build, scaled_case_count};
+use crate::{
+    assert_default_seeds_cover, full_case_count, reduced_in_debug_build, scaled_case_count,
+};
 
 /// Opens a sandbox in which three p1a messages wait at each acceptor. The last step is an unrelated
 /// crash. Otherwise the messages sent by the last step would keep their labels.
@@ -117,7 +119,7 @@ fn unfolding_a_crowd_does_not_change_what_space_does() {
     for opening_keys in ["e L 0 e L 1", "D", "t e L 0 e L 1"] {
         let mut crowd_counts = [0, 0];
         let arrows = ["down space", "up space"].into_iter().cycle();
-        for (seed, keys) in crate::seeds(scaled_case_count(4)).zip(arrows) {
+        for (seed, keys) in crate::seeds(full_case_count(2)).zip(arrows) {
             let expected = screens_after_keys_at_crowds(seed, opening_keys, "space");
             let actual = screens_after_keys_at_crowds(seed, opening_keys, keys);
             for (count, expected, actual) in izip!(&mut crowd_counts, expected, actual) {
