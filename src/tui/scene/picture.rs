@@ -30,7 +30,7 @@
 //!
 //! In [free play](crate::tui::app::Session), the picture keeps the labels of the most relevant
 //! messages in a crowd, and folds the others. Crowds don't fold while the user is choosing by hand
-//! which messages to deliver.
+//! which messages to deliver, or after the user has unfolded them with an arrow key.
 
 use std::time::Duration;
 
@@ -83,10 +83,10 @@ pub struct ClusterPicture<'a> {
     pub pictures_of_all_page_steps: Vec<Self>,
     /// Whether garbage collection is on.
     pub collects_garbage: bool,
-    /// Whether the leaders are set to duel, which means that a preempted leader retries at once.
+    /// Whether the option `on_preempted` is `rescout`, which makes the leaders duel.
     pub is_duel: bool,
-    /// Whether crowds fold. They do in free play, except during timed autoplay and while the user
-    /// is choosing messages by hand.
+    /// Whether crowds fold. They do in free play, except during timed autoplay, while the user is
+    /// choosing messages by hand, and after the user has unfolded them.
     pub folds_crowds: bool,
     /// Whether autoplay is running in timed mode. No wires are drawn then, because they would
     /// flicker.
@@ -317,7 +317,7 @@ impl MessageView<'_> {
         !matches!(self.prominence, Prominence::Merged)
     }
 
-    /// Returns `true` if the message is folded because it is in a crowd, and not because it is held.
+    /// Returns `true` if the message is folded because it is in a crowd, not because it is held.
     pub(super) const fn is_folded_in_crowd(&self) -> bool {
         self.is_deliverable() && matches!(self.prominence, Prominence::Folded)
     }

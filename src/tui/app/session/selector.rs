@@ -9,9 +9,11 @@ use crate::tui::scene::{SceneInput, Selection, displayed_messages, messages_by_b
 /// hand.
 ///
 /// A change to the run may remove the selected message, so the session clears the selection on each
-/// such change. `is_choosing_by_hand` stays set until the user lets the program pick a step again.
-/// While it is set, messages get labels even if there are so many that they would normally be drawn
-/// as dots. An arrow key also sets it, without selecting a message, in order to unfold those dots.
+/// such change.
+///
+/// Choosing a message sets `is_choosing_by_hand`, and so does unfolding the dots with an arrow key.
+/// It stays set until the user lets the program pick a step again. While it is set, messages get
+/// labels even if there are so many that they would normally be drawn as dots.
 #[derive(Default)]
 pub(crate) struct MessageSelector {
     /// The delivery of the selected message.
