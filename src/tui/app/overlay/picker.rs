@@ -3,7 +3,7 @@
 
 use itertools::{Itertools, chain};
 
-use super::ranking::{Document, LOWER_RANK_WEIGHT, Match, Query, correct_typos, rank};
+use super::ranking::{Document, LOWER_RANK_WEIGHT, Match, Query, WordSet, correct_typos, rank};
 use super::text_input::TextInput;
 use crate::lesson::format::escape_markdown;
 use crate::tui::app::cycle::CycleDirection;
@@ -31,6 +31,9 @@ pub struct Picker {
     filter: Option<TextInput>,
     /// The searchable text of each entry, if the list has a filter.
     documents: Vec<Document>,
+    /// The [word sets](PickerEntry::word_sets) of each entry, if the list is searched by question.
+    /// They are stored because computing them at each key press would be slow.
+    word_sets: Vec<Vec<WordSet>>,
     open_folder: Option<String>,
     entry_from_typed_text: Option<fn(&str) -> Option<PickerEntry>>,
 }
@@ -159,6 +162,12 @@ impl PickerEntry {
         self.defined_terms.iter().any(|term| term.trim_end_matches('s') == singular)
     }
 
+    /// Returns the significant words of the label, and those of each phrasing.
+    fn word_sets(&self) -> Vec<WordSet> {
+        let questions = chain([&self.label], &self.phrasings);
+        questions.map(|question| Query::for_question(question).word_set()).collect()
+    }
+
     /// Returns the text that the filter searches for this entry. A folder's document is empty, but
     /// its label is part of the document of each entry in the folder.
     fn document(&self) -> Document {
@@ -195,6 +204,7 @@ impl Picker {
     /// Lets the user search the entries by typing a question, as in the FAQ.
     pub(crate) fn with_search_by_question(mut self) -> Self {
         self.is_searched_by_question = true;
+        self.word_sets = self.entries.iter().map(PickerEntry::word_sets).collect();
         self.with_filtering_enabled()
     }
 
@@ -421,7 +431,9 @@ impl Picker {
     ///
     /// 1. The direct matches.
     /// 2. The entries that define the question's only significant word, if it has just one.
-    /// 3. The other good matches, by relevance.
+    /// 3. The good matches whose label, or one of whose phrasings, has the same significant words
+    ///    as the question, by relevance.
+    /// 4. The other good matches, by relevance.
     fn entries_for_question(&self, question: &str) -> Vec<usize> {
         let query = Query::for_question(question);
         let matches = rank(&self.documents, &query);
@@ -430,7 +442,9 @@ impl Picker {
         let definitions = self.entries.iter().positions(is_definition);
         let min_score = matches.first().map_or(0.0, |best| MIN_SHARE_OF_BEST_SCORE * best.score);
         let good = matches.iter().filter(|found| found.score >= min_score).map(|found| found.index);
-        let listed = chain!(self.direct_matches(&matches, question), definitions, good);
+        let words = query.word_set();
+        let rewordings = good.clone().filter(|&index| self.word_sets[index].contains(&words));
+        let listed = chain!(self.direct_matches(&matches, question), definitions, rewordings, good);
         listed.unique().take(MAX_MATCHES_FOR_QUESTION).collect()
     }
 

@@ -4,7 +4,7 @@
 //! the words that have the same stem. An unfinished word also matches as a prefix, but more weakly.
 
 use std::cell::LazyCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use frostem::{Algorithm, Stemmer};
 use itertools::{Itertools, chain};
@@ -31,9 +31,10 @@ const STOP_WORDS: &str = "a about an and are as at be been by can could did do d
     need needs of on or paxos really s should so t that the their them then there they this to \
     use uses was we were what when which who why will with would you";
 
-/// Further stop words for a question in the FAQ. The contractions without an apostrophe are listed
-/// so that they aren't mistaken for typos.
-const QUESTION_STOP_WORDS: &str = "define definition exactly explain meaning \
+/// Further stop words for a question in the FAQ. With them, "how do ballots work" is a question
+/// about one term. The contractions without an apostrophe are listed so that they aren't mistaken
+/// for typos.
+const QUESTION_STOP_WORDS: &str = "define definition exactly explain meaning vs work works \
     arent couldnt didnt doesnt hasnt shouldnt wasnt whats wouldnt";
 
 /// Terms from Lamport's papers and from other courses, each with the term that we use for it.
@@ -74,6 +75,12 @@ struct Term {
     is_unfinished: bool,
 }
 
+/// The significant words of a question, without their order, their repetitions and their endings.
+/// "What happens if an acceptor crashes?" and "acceptor crash" have equal sets. A synonym counts as
+/// our term for it.
+#[derive(PartialEq, Eq)]
+pub(super) struct WordSet(BTreeSet<String>);
+
 /// A document that contains a word of the query.
 pub(super) struct Match {
     pub(super) index: usize,
@@ -111,6 +118,10 @@ impl Query {
     /// Returns the query's word, in lowercase, if it has exactly one.
     pub(super) fn only_word(&self) -> Option<&str> {
         self.terms.iter().map(|term| term.word.text.as_str()).all_equal_value().ok()
+    }
+
+    pub(super) fn word_set(&self) -> WordSet {
+        WordSet(self.terms.iter().map(|term| term.meaning().to_owned()).collect())
     }
 }
 
