@@ -77,6 +77,34 @@ fn questions_in_the_words_of_the_lecture_list_their_entry_first() {
 }
 
 #[test]
+fn obvious_questions_list_an_entry_that_answers_them_first() {
+    let mut tui = search("");
+    let mut misses = Vec::new();
+    for line in include_str!("faq_obvious_questions.txt").lines().skip(1) {
+        let (query, titles) = line.split_once(" | ").unwrap();
+        tui.app.set_input_text(query);
+        let first = listed(&tui).remove(0);
+        if !titles.split(" | ").contains(&first.as_str()) {
+            misses.push(format!("{query}: expected {titles:?}, but got {first:?}"));
+        }
+    }
+    assert!(misses.is_empty(), "{}", misses.join("\n"));
+}
+
+#[test]
+fn question_with_the_significant_words_of_a_title_or_phrasing_lists_its_entry_first() {
+    for (query, title) in [
+        ("what happens if an acceptor crashes", "What if an acceptor crashes?"),
+        ("crashed acceptors", "What if an acceptor crashes?"),
+        ("why is it safe", "Why is Paxos safe?"),
+        ("can the value that was decided be changed", "Why is Paxos safe?"),
+        ("is a proposer the same as a leader", "What does each role do?"),
+    ] {
+        assert_eq!(listed(&search(query))[0], title, "{query}");
+    }
+}
+
+#[test]
 fn every_title_and_phrasing_lists_its_entry_first() {
     let mut tui = search("");
     for page in &lesson("faq").pages {
@@ -99,9 +127,10 @@ fn title_of_definition(term: &str) -> &'static str {
         }
         "ballot_num" | "accepted" => "What are ballot_num and accepted?",
         "active" | "proposals" => "What are a leader's active and proposals?",
-        "vote" | "chosen" | "decided" => "When is a command chosen?",
+        "adopted" => "How is a leader elected?",
+        "vote" | "chosen" | "decided" | "decision" => "When is a command chosen?",
         "pmax" => "Why does pmax pick the highest ballot?",
-        "preempted" => "What happens when a leader is preempted?",
+        "preempted" | "preemption" => "What happens when a leader is preempted?",
         "log" => "What are the log and the state machine?",
         "commit" => "Why is phase 2 needed?",
         "quorum" => "Glossary: quorum",
@@ -132,6 +161,7 @@ fn question_about_one_term_lists_its_definition_first() {
             format!("definition of {term}"),
             format!("explain {plural}"),
             format!("what exactly does {term} mean"),
+            format!("how do {plural} work"),
         ] {
             tui.app.set_input_text(&query);
             assert_eq!(listed(&tui)[0], title_of_definition(term), "{query}");
@@ -438,7 +468,7 @@ fn common_questions_in_a_students_words_list_their_entry_first() {
         ("may stall", "Can leaders preempt each other forever?"),
         ("can a wiped acceptor catch up", "What if an acceptor loses its disk?"),
         ("what do i put in p1b", "What do p1a, p1b, p2a and p2b mean?"),
-        ("why give up after a single rejection", "Why give up after one rejection?"),
+        ("why give up after a single rejection", "Why stop after one rejection?"),
         ("why do we need rejections", "Are rejections needed at all?"),
         ("is one acceptor enough", "Why does Paxos need a majority?"),
         ("could two leaders have the same ballot", "How are ballot numbers kept unique?"),
