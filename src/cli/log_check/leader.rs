@@ -8,6 +8,7 @@ use super::diagnostic::{
     CheckResult, LogError, LogRule, NoteKind, sanitize_and_quote, sanitize_node_name,
 };
 use super::event::{EventKind, LogBallot, LogLine, LogSlot, PValueEvent, SlotEvent};
+use crate::engine::protocol::Phase;
 
 /// The acceptors' records, and the number of acceptors that make a quorum in one phase.
 pub(super) struct QuorumCheck<'a> {
@@ -126,7 +127,7 @@ impl QuorumCheck<'_> {
             .with_offending_span(line.field_span("ballot"))
             .with_note(NoteKind::Help, help);
         if self.quorum_size == 1 && self.acceptors.contains_key(&proposal.node) {
-            return add_hint_about_unlogged_own_reply(error, &name, EventKind::Promise);
+            return add_hint_about_own_reply(error, &name, Phase::One);
         }
         error
     }
@@ -163,7 +164,7 @@ impl QuorumCheck<'_> {
         let has_not_promised =
             |acceptor: &AcceptorRecord| acceptor.promise_for_ballot(ballot).is_none();
         if count + 1 == quorum && self.acceptors.get(leader).is_some_and(has_not_promised) {
-            return add_hint_about_unlogged_own_reply(error, &name, EventKind::Promise);
+            return add_hint_about_own_reply(error, &name, Phase::One);
         }
         error
     }
@@ -193,19 +194,22 @@ impl QuorumCheck<'_> {
         }
         let has_voted = most_votes_in_one_ballot.iter().any(|(node, _)| *node == leader);
         if count + 1 == quorum && self.acceptors.contains_key(leader) && !has_voted {
-            return add_hint_about_unlogged_own_reply(error, &decider, EventKind::Vote);
+            return add_hint_about_own_reply(error, &decider, Phase::Two);
         }
         error
     }
 }
 
 /// Adds a hint for a `server` that is both leader and acceptor. Such a server may have counted its
-/// own promise or vote without logging it.
-fn add_hint_about_unlogged_own_reply(error: LogError, server: &str, kind: EventKind) -> LogError {
-    error.with_note(
-        NoteKind::Help,
-        format!(
-            "{server} is also an acceptor; if it counts its own {kind}, it must log that {kind} too"
-        ),
-    )
+/// own reply in `phase` without logging it, or without having handled its own request at all.
+fn add_hint_about_own_reply(error: LogError, server: &str, phase: Phase) -> LogError {
+    let (request, reply) = match phase {
+        Phase::One => ("p1a", EventKind::Promise),
+        Phase::Two => ("p2a", EventKind::Vote),
+    };
+    let help = format!(
+        "{server} is also an acceptor; to count its own {reply}, it must handle its own {request} \
+         as any acceptor does, and log that {reply}"
+    );
+    error.with_note(NoteKind::Help, help)
 }

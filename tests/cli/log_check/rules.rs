@@ -229,7 +229,10 @@ fn missing_quorum_error_names_the_usual_causes_and_unlogged_local_messages() {
         promised.clone().propose("A0", [0, 0], 1, "A").assert_breaks(LogRule::QuorumOfPromises);
     assert!(text.contains("counting a stale p1b"), "{text}");
     assert!(text.contains("staying active after moving to a new ballot"), "{text}");
-    assert!(text.contains("must log that promise too"), "{text}");
+    assert!(
+        text.contains("handle its own p1a as any acceptor does, and log that promise"),
+        "{text}"
+    );
     for proposer in ["L0", "A1"] {
         let text = promised
             .clone()
@@ -239,7 +242,7 @@ fn missing_quorum_error_names_the_usual_causes_and_unlogged_local_messages() {
     }
     let text = split_vote().decide("A2", 1, "B").assert_breaks(LogRule::QuorumOfVotes);
     assert!(text.contains("counting a duplicated p2b twice"), "{text}");
-    assert!(text.contains("must log that vote too"), "{text}");
+    assert!(text.contains("handle its own p2a as any acceptor does, and log that vote"), "{text}");
 }
 
 #[test]
