@@ -236,7 +236,7 @@ fn unsafe_quorums_are_blamed_at_the_last_election() {
             "The flaw: a phase 1 quorum of {first} need not overlap a phase 2 quorum of {second}."
         ));
         assert!(tui.is_active(1) && !tui.run_tree().state().violates_agreement());
-        tui.press("end").has_caption("L1's phase 1 missed the acceptors that chose A");
+        tui.press("end").has_caption("L1's phase 1 missed every acceptor that chose A");
     }
 }
 
@@ -256,7 +256,7 @@ fn quorum_that_includes_an_earlier_voter_is_blamed_for_missing_those_that_chose(
     tui.apply("propose L0 1 A; propose L1 1 B; elect L0; phase1 L0 A0 A1 A2 A3 A4; phase2 L0 A4");
     tui.apply("elect L1; phase1 L1 A2 A3; phase2 L1 A3");
     tui.apply("elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0 A1 A2");
-    tui.press("B end").has_caption("L1's phase 1 missed the acceptors that chose A");
+    tui.press("B end").has_caption("L1's phase 1 missed every acceptor that chose A");
 }
 
 #[test]

@@ -125,7 +125,7 @@ impl<'a> BrokenRun<'a> {
         match promises.iter().find(|&&(acceptor, _)| voters.contains(acceptor)) {
             Some(&(voter, promise)) => self.describe_unreported_vote(voter, promise, chosen),
             None => Some(format!(
-                "{leader}'s phase 1 missed the acceptors that chose {}",
+                "{leader}'s phase 1 missed every acceptor that chose {}",
                 chosen.command
             )),
         }
