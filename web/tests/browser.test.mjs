@@ -620,6 +620,22 @@ test("phone: the page opts out of zooming by a double tap, and of autocorrection
   assert.equal(await page.getAttribute("#input", "autocorrect"), "off")
 })
 
+test("phone: keys are left to an input method while it composes a word", async () => {
+  const page = await open("#sandbox", PHONE)
+  await press(page, "/")
+  const devTools = await page.context().newCDPSession(page)
+  await devTools.send("Input.imeSetComposition", { text: "lease", selectionStart: 5, selectionEnd: 5 })
+  await waitForText(page, "What is a lease?", "#text")
+  const textBefore = await page.innerText("#text")
+  for (const key of ["ArrowDown", "Enter", "Escape"]) {
+    await page.dispatchEvent("#input", "keydown", { key, isComposing: true })
+    assert.equal(await page.innerText("#text"), textBefore, key)
+  }
+  await devTools.send("Input.insertText", { text: "lease" })
+  await press(page, "Enter")
+  await page.locator("#input").waitFor({ state: "hidden" })
+})
+
 test("phone: the prompt for a command shows its suggestion", async () => {
   const page = await open("#sandbox", PHONE)
   await press(page, "s")
