@@ -71,7 +71,7 @@ mod platform {
 
     use rustix::process::{Signal, getpgrp, getsid, kill_current_process_group};
     use rustix::termios::tcgetpgrp;
-    use signal_hook::consts::{SIGCONT, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP};
+    use signal_hook::consts::{SIGCONT, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGXFSZ};
     use signal_hook::flag;
 
     /// Time allowed for saving and exiting after a signal, before the watchdog forces an exit.
@@ -82,6 +82,10 @@ mod platform {
     pub(super) fn listen(signals: &super::Signals) -> io::Result<()> {
         flag::register(SIGTSTP, Arc::clone(&signals.suspend_requested))?;
         flag::register(SIGCONT, Arc::clone(&signals.resumed))?;
+        // Catch `SIGXFSZ` with a flag that is never read. By default, a write past the file size
+        // limit would kill the process and leave the terminal in raw mode. With a handler, the write
+        // fails with an error that the app reports.
+        flag::register(SIGXFSZ, Arc::default())?;
         let mut received = signal_hook::iterator::Signals::new([SIGTERM, SIGHUP, SIGINT, SIGQUIT])?;
         let termination = Arc::clone(&signals.termination);
         let watchdog = move || {

@@ -356,14 +356,13 @@ fn plain_text_interface_works_without_a_full_terminal() {
 }
 
 /// A file size limit simulates the full disk: it needs no privileges and can be lifted from
-/// outside.
+/// outside. Exceeding the limit also raises `SIGXFSZ`, which must not kill the program.
 #[cfg(target_os = "linux")]
 #[test]
 fn save_is_retried_after_a_full_disk() {
     use rustix::process::{Pid, Resource, Rlimit, prlimit};
     let data = tempdir().unwrap();
-    let mut terminal =
-        Terminal::shell(data.path(), "trap '' XFSZ; ulimit -S -f 0; exec \"$0\" sandbox");
+    let mut terminal = Terminal::shell(data.path(), "ulimit -S -f 0; exec \"$0\" sandbox");
     terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys(":crash A2\r");
     terminal.wait_for("Can't save");
