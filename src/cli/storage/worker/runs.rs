@@ -67,8 +67,12 @@ impl Worker {
         if let Err(TryLockError::WouldBlock) = self.lock_run(run) {
             return Err(io::Error::other("another window has it open"));
         }
-        if let Some(path) = self.path(run).ok().filter(|path| path.exists()) {
-            fs::remove_file(path)?;
+        if let Some(path) = self.path(run).ok().filter(|path| !is_missing(path)) {
+            match fs::remove_file(path) {
+                // A file is in the place of the run's folder, so the run has no file to remove.
+                Err(error) if error.kind() == io::ErrorKind::NotADirectory => {}
+                result => result?,
+            }
         }
         self.pending_writes.remove(run);
         self.baselines.remove(run);
