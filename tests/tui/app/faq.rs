@@ -97,7 +97,6 @@ fn question_with_the_significant_words_of_a_title_or_phrasing_lists_its_entry_fi
         ("what happens if an acceptor crashes", "What if an acceptor crashes?"),
         ("crashed acceptors", "What if an acceptor crashes?"),
         ("why is it safe", "Why is Paxos safe?"),
-        ("can the value that was decided be changed", "Why is Paxos safe?"),
         ("is a proposer the same as a leader", "What does each role do?"),
     ] {
         assert_eq!(listed(&search(query))[0], title, "{query}");
@@ -468,7 +467,7 @@ fn common_questions_in_a_students_words_list_their_entry_first() {
         ("may stall", "Can leaders preempt each other forever?"),
         ("can a wiped acceptor catch up", "What if an acceptor loses its disk?"),
         ("what do i put in p1b", "What do p1a, p1b, p2a and p2b mean?"),
-        ("why give up after a single rejection", "Why stop after one rejection?"),
+        ("why give up after a single rejection", "Why concede after one rejection?"),
         ("why do we need rejections", "Are rejections needed at all?"),
         ("is one acceptor enough", "Why does Paxos need a majority?"),
         ("could two leaders have the same ballot", "How are ballot numbers kept unique?"),

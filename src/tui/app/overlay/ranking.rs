@@ -258,6 +258,8 @@ fn split_words(text: &str, weight: f32) -> Vec<Word> {
     // would otherwise search only for "once".
     let text = text.replace("exactly-once", "exactly once");
     let text = text.replace("exactly once", "exactly_once exactly once");
+    // Do the same for `my work`. The FAQ ignores "work", which is a verb in most other questions.
+    let text = text.replace("my work", "my_work my work");
     let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
     // Make each shape a word of its own, so that a search for `▾` finds the legend's entry `2▾`.
     words.extend(text.matches(is_geometric_shape));
