@@ -620,15 +620,47 @@ test("phone: the page opts out of zooming by a double tap, and of autocorrection
   assert.equal(await page.getAttribute("#input", "autocorrect"), "off")
 })
 
-test("phone: keys are left to an input method while it composes a word", async () => {
+const ENTER_KEY_CODE = 13
+// The code that a browser reports for any key that an input method has taken.
+const INPUT_METHOD_KEY_CODE = 229
+
+// Types "lease" into the FAQ's search on a phone. With `isComposing`, an input method is still
+// composing that word afterward. Returns the `page`, its `devTools` session, and `pressWithCode`,
+// which presses a key and makes the browser report the given code for it.
+async function searchForLease({ isComposing }) {
   const page = await open("#sandbox", PHONE)
   await press(page, "/")
   const devTools = await page.context().newCDPSession(page)
-  await devTools.send("Input.imeSetComposition", { text: "lease", selectionStart: 5, selectionEnd: 5 })
+  const text = "lease"
+  if (isComposing) {
+    await devTools.send("Input.imeSetComposition", { text, selectionStart: text.length, selectionEnd: text.length })
+  } else {
+    await devTools.send("Input.insertText", { text })
+  }
   await waitForText(page, "What is a lease?", "#text")
+  const pressWithCode = (key, keyCode) =>
+    devTools.send("Input.dispatchKeyEvent", { type: "rawKeyDown", key, windowsVirtualKeyCode: keyCode })
+  return { page, devTools, pressWithCode }
+}
+
+for (const { situation, keyCode, isComposing } of [
+  { situation: "without an input method", keyCode: ENTER_KEY_CODE, isComposing: false },
+  { situation: "while an Android keyboard composes a word", keyCode: ENTER_KEY_CODE, isComposing: true },
+  { situation: "on a system that gives every key the code 229", keyCode: INPUT_METHOD_KEY_CODE, isComposing: false },
+]) {
+  test(`phone: Enter reaches the app ${situation}`, async () => {
+    const { page, pressWithCode } = await searchForLease({ isComposing })
+    await pressWithCode("Enter", keyCode)
+    assert(await page.isHidden("#input"), "the search is still open")
+    await waitForText(page, "A majority", "#text")
+  })
+}
+
+test("phone: keys that an input method takes during a composition don't reach the app", async () => {
+  const { page, devTools, pressWithCode } = await searchForLease({ isComposing: true })
   const textBefore = await page.innerText("#text")
   for (const key of ["ArrowDown", "Enter", "Escape"]) {
-    await page.dispatchEvent("#input", "keydown", { key, isComposing: true })
+    await pressWithCode(key, INPUT_METHOD_KEY_CODE)
     assert.equal(await page.innerText("#text"), textBefore, key)
   }
   await devTools.send("Input.insertText", { text: "lease" })
