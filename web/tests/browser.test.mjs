@@ -624,9 +624,9 @@ const ENTER_KEY_CODE = 13
 // The code that a browser reports for any key that an input method has taken.
 const INPUT_METHOD_KEY_CODE = 229
 
-// Types "lease" into the FAQ's search on a phone. With `isComposing`, an input method is still
-// composing that word afterward. Returns the `page`, its `devTools` session, and `pressWithCode`,
-// which presses a key and makes the browser report the given code for it.
+// Types "lease" into the FAQ's search on a phone. If `isComposing` is true, the word is left as an
+// unfinished composition. Returns the `page`, its `devTools` session, and `pressWithCode`, which
+// presses a key and makes the browser report the given key code for it.
 async function searchForLease({ isComposing }) {
   const page = await open("#sandbox", PHONE)
   await press(page, "/")
