@@ -624,20 +624,19 @@ const ENTER_KEY_CODE = 13
 // The code that a browser reports for any key that an input method has taken.
 const INPUT_METHOD_KEY_CODE = 229
 
-// Types "lease" into the FAQ's search on a phone. If `isComposing` is true, the word is left as an
+// Types `text` into the FAQ's search on a phone. If `isComposing` is true, the text is left as an
 // unfinished composition. Returns the `page`, its `devTools` session, and `pressWithCode`, which
 // presses a key and makes the browser report the given key code for it.
-async function searchForLease({ isComposing }) {
+async function searchFaq(text, { isComposing }) {
   const page = await open("#sandbox", PHONE)
   await press(page, "/")
   const devTools = await page.context().newCDPSession(page)
-  const text = "lease"
   if (isComposing) {
     await devTools.send("Input.imeSetComposition", { text, selectionStart: text.length, selectionEnd: text.length })
   } else {
     await devTools.send("Input.insertText", { text })
   }
-  await waitForText(page, "What is a lease?", "#text")
+  await waitForText(page, "Closest matches", "#text")
   const pressWithCode = (key, keyCode) =>
     devTools.send("Input.dispatchKeyEvent", { type: "rawKeyDown", key, windowsVirtualKeyCode: keyCode })
   return { page, devTools, pressWithCode }
@@ -649,7 +648,7 @@ for (const { situation, keyCode, isComposing } of [
   { situation: "on a system that gives every key the code 229", keyCode: INPUT_METHOD_KEY_CODE, isComposing: false },
 ]) {
   test(`phone: Enter reaches the app ${situation}`, async () => {
-    const { page, pressWithCode } = await searchForLease({ isComposing })
+    const { page, pressWithCode } = await searchFaq("lease", { isComposing })
     await pressWithCode("Enter", keyCode)
     assert(await page.isHidden("#input"), "the search is still open")
     await waitForText(page, "A majority", "#text")
@@ -657,13 +656,15 @@ for (const { situation, keyCode, isComposing } of [
 }
 
 test("phone: keys that an input method takes during a composition don't reach the app", async () => {
-  const { page, devTools, pressWithCode } = await searchForLease({ isComposing: true })
+  // Search for a word with several matches. With only one match, ↓ would change nothing even if it
+  // reached the app.
+  const { page, devTools, pressWithCode } = await searchFaq("leader", { isComposing: true })
   const textBefore = await page.innerText("#text")
   for (const key of ["ArrowDown", "Enter", "Escape"]) {
     await pressWithCode(key, INPUT_METHOD_KEY_CODE)
     assert.equal(await page.innerText("#text"), textBefore, key)
   }
-  await devTools.send("Input.insertText", { text: "lease" })
+  await devTools.send("Input.insertText", { text: "leader" })
   await press(page, "Enter")
   await page.locator("#input").waitFor({ state: "hidden" })
 })
