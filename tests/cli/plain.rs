@@ -158,6 +158,39 @@ fn lesson_opens_at_the_requested_page() {
 }
 
 #[test]
+fn sequence_diagram_lists_a_dropped_message_in_its_place() {
+    // The question on this page asks for A2's first wrong reply, which is the dropped p1b.
+    let output = run_plain(&["lesson", "pseudocode-tour/13"], "");
+    assert_in_order(
+        &output,
+        &[
+            "Delivered, L0 to A2: p1a(0.0)\n",
+            "Lost, A2 to L0: p1b(0.0, [⟨0.1, 1, B⟩])\n",
+            "Delivered, L0 to A2: p2a(⟨0.0, 1, A⟩)\n",
+        ],
+    );
+}
+
+#[test]
+fn sequence_diagram_merges_deliveries_of_equal_messages_but_not_drops() {
+    let lines = "elect L0\ndrop L0>A0\ndrop L0>A1\ndeliver L0>A2\ndeliver L0>A3\ndrop L0>A4\n\
+                 deliver A2>L0\ntab\ntab\n";
+    let output = run_plain(&["sandbox", "--acceptors", "5"], lines);
+    // The output also reports each drop when it happens, so check only the lines of the diagram.
+    let diagram = output.lines().skip_while(|line| !line.starts_with("A sequence diagram of"));
+    assert_eq!(
+        diagram.skip(1).take(5).collect::<Vec<_>>(),
+        [
+            "Lost, L0 to A0: p1a(0.0)",
+            "Lost, L0 to A1: p1a(0.0)",
+            "Delivered, L0 to A2 and A3: p1a(0.0)",
+            "Lost, L0 to A4: p1a(0.0)",
+            "Delivered, A2 to L0: p1b(0.0, [])",
+        ]
+    );
+}
+
+#[test]
 fn wide_characters_are_not_padded() {
     assert_in_order(&run_plain(&["lesson", "x.ron"], ""), &["In 日本 too."]);
 }

@@ -11,7 +11,7 @@ use ratatui::text::Line;
 use super::home;
 use super::picture_in_words::describe_rejection;
 use crate::engine::narration::pseudocode::{LineStatus, OwnerCode};
-use crate::engine::sim::{Action, Detail, Invariant};
+use crate::engine::sim::{Action, Detail, Envelope, Invariant, Step};
 use crate::engine::wording::join_with_and;
 use crate::lesson::format::{PagePanel, strip_inline_markdown, strip_markdown};
 use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, PanelTab, TextInput, TextPanel};
@@ -160,9 +160,8 @@ fn to_passage(lines: &[Line<'_>]) -> String {
     lines.iter().map(|line| line.to_string().trim_end_matches(['─', ' ']).to_owned()).join("\n")
 }
 
-/// Names the processes of the diagram, and then describes its deliveries from `first_step` on.
-/// Consecutive deliveries of equal messages share one sentence, because those messages travel at
-/// the same time. Examples are a broadcast and the identical replies to it.
+/// Names the processes of the diagram, and then describes the messages that are delivered or
+/// dropped from `first_step` on.
 fn sequence_diagram_as_sentences(run_view: &RunView<'_>, first_step: u32) -> Vec<String> {
     let RunView { run, view, .. } = *run_view;
     let processes =
@@ -172,27 +171,57 @@ fn sequence_diagram_as_sentences(run_view: &RunView<'_>, first_step: u32) -> Vec
 
     let steps =
         (first_step..=run.step_number()).filter_map(|number| run.get_or_replay().step_at(number));
-    let deliveries = steps.filter_map(|step| match &step.action {
-        Action::Deliver(envelope) if view.shows_message(envelope) => {
-            let remark = match run_view.rejection(envelope, Some(step)) {
-                Some(rejection) => describe_rejection(rejection),
-                None if step.ignores_late_reply() => ", not needed".to_owned(),
-                None => String::new(),
-            };
-            Some((envelope, remark))
-        }
-        _ => None,
-    });
-    for ((message, remark), group) in
-        &deliveries.chunk_by(|(envelope, remark)| (&envelope.message, remark.clone()))
-    {
-        let ends: (Vec<_>, Vec<_>) =
-            group.map(|(envelope, _)| (envelope.from, envelope.to)).unzip();
-        let [senders, receivers] = [ends.0, ends.1].map(|ends| join_with_and(ends.iter().unique()));
-        let message = view.notation(Detail::Full).message(message);
-        sentences.push(format!("Delivered, {senders} to {receivers}: {message}{remark}"));
+    let arrows = steps.filter_map(|step| SpokenArrow::of(run_view, step)).collect_vec();
+    for group in arrows.chunk_by(SpokenArrow::shares_sentence_with) {
+        let SpokenArrow { envelope, is_dropped, remark } = &group[0];
+        let outcome = if *is_dropped { "Lost" } else { "Delivered" };
+        let senders = join_with_and(group.iter().map(|arrow| arrow.envelope.from).unique());
+        let receivers = join_with_and(group.iter().map(|arrow| arrow.envelope.to).unique());
+        let message = view.notation(Detail::Full).message(&envelope.message);
+        sentences.push(format!("{outcome}, {senders} to {receivers}: {message}{remark}"));
     }
     sentences
+}
+
+/// A delivered or dropped message in a sequence diagram.
+struct SpokenArrow<'a> {
+    envelope: &'a Envelope,
+    is_dropped: bool,
+    /// The words that follow the message, such as ", not needed". Most messages have none.
+    remark: String,
+}
+
+impl<'a> SpokenArrow<'a> {
+    /// Returns the arrow of the message that `step` delivers or drops. Returns `None` for any other
+    /// step, or if the view hides the message.
+    fn of(run_view: &RunView<'_>, step: &'a Step) -> Option<Self> {
+        let (envelope, is_dropped) = match &step.action {
+            Action::Deliver(envelope) => (envelope, false),
+            Action::Drop(envelope) => (envelope, true),
+            _ => return None,
+        };
+        if !run_view.view.shows_message(envelope) {
+            return None;
+        }
+        let remark = match run_view.rejection(envelope, Some(step)) {
+            Some(rejection) => describe_rejection(rejection),
+            None if step.ignores_late_reply() => ", not needed".to_owned(),
+            None => String::new(),
+        };
+        Some(Self { envelope, is_dropped, remark })
+    }
+
+    /// Returns `true` if both arrows deliver equal messages and have the same remark. Such messages
+    /// travel at the same time. Examples are a broadcast and the identical replies to it.
+    ///
+    /// A dropped message always gets a sentence of its own. A shared sentence, such as "Lost, R0
+    /// and R1 to L0 and L1", could also name messages that arrived.
+    fn shares_sentence_with(&self, next: &Self) -> bool {
+        if self.is_dropped || next.is_dropped {
+            return false;
+        }
+        self.envelope.message == next.envelope.message && self.remark == next.remark
+    }
 }
 
 /// Returns the feedback in `text`: either a grade with its explanation, or a hint.
