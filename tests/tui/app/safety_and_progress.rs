@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use paxoscope::engine::narration::SafetyStatus;
 use paxoscope::engine::protocol::{Cluster, Slot};
 use paxoscope::engine::sim::{ActionKind, BackOff, TimingSettings};
 use paxoscope::engine::timeline::next_timed_action;
@@ -13,7 +14,7 @@ use paxoscope::tui::app::Session;
 
 use crate::common::binary;
 use crate::common::screen::{Tui, lesson};
-use crate::tui::fixtures::{sandbox, sandbox_after};
+use crate::tui::fixtures::{page, sandbox, sandbox_after};
 
 fn slide(number: &str) -> Tui {
     let mut tui = Tui::lesson(&lesson("slides"));
@@ -234,6 +235,16 @@ fn leader_that_can_forget_its_ballot_is_not_promised_progress() {
          deliver all; submit C0 put k v; deliver all",
     )
     .does_not_show("can decide");
+}
+
+#[test]
+fn no_leader_reuses_a_ballot_after_the_power_failure_in_the_lesson_on_stable_storage() {
+    for (leader, new_ballot) in [("L0", "1.0"), ("L1", "2.1")] {
+        let mut tui = page("stable-storage", 10);
+        tui.shows("A power failure").apply(&format!("restart {leader}; elect {leader}"));
+        assert_eq!(SafetyStatus::from_state(tui.run_tree().state()), SafetyStatus::Holds);
+        tui.shows(&format!("{leader} starts an election by sending p1a({new_ballot})"));
+    }
 }
 
 #[test]
