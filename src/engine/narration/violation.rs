@@ -124,7 +124,10 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
         Violation::VoteAgainstChosen { chosen, vote, voters } => {
             let (chosen, other) = (name(chosen), name(vote.command));
             let voters = join_with_and(voters.iter());
-            format!("{chosen} is chosen for slot {}, but {voters} accepted {other}.", vote.slot)
+            format!(
+                "{chosen} is chosen for slot {}, but {voters} accepted {other} in a higher ballot.",
+                vote.slot
+            )
         }
         Violation::RepeatedCommander(pvalue) => {
             format!("Two commanders have been started for {}.", pvalue_text(pvalue))
@@ -138,7 +141,10 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
         Violation::ProposalAgainstChosen { chosen, proposal } => {
             let (chosen, other) = (name(chosen), name(proposal.command));
             let (slot, leader) = (proposal.slot, proposal.ballot.leader);
-            format!("{chosen} is chosen for slot {slot}, but {leader} proposes {other}.")
+            format!(
+                "{chosen} is chosen for slot {slot}, \
+                 but {leader} proposes {other} in a higher ballot."
+            )
         }
         Violation::DecidedButNotChosen { slot, command } => {
             let quorum = world.current_quorum(Phase::Two).noun();
