@@ -82,5 +82,5 @@ fn lost_in_partition_note<'a>(earlier: impl Iterator<Item = &'a Step>) -> Option
         1 => "1 message was".to_owned(),
         count => format!("{count} messages were"),
     };
-    Some(format!("{lost} lost on cut links. Timers resend what is needed."))
+    Some(format!("{lost} lost on cut links. Timers resend unanswered requests."))
 }
