@@ -145,7 +145,7 @@ bugs! {
     IgnorePvalues in Leaders {
         title: "Reported votes are ignored",
         help: "A new leader ignores the reported pvalues.",
-        rule: "a new leader re-proposes reported commands",
+        rule: "a new leader follows each slot's highest reported vote",
         violates: [LeadersKeepChosen, ProposalsAreSafe],
         counterexample: "ignore_pvalues.ron",
     }
@@ -240,7 +240,7 @@ bugs! {
     OverwriteProposal in Leaders {
         title: "A proposal is overwritten",
         help: "A leader lets a later proposal replace the first.",
-        rule: "a leader keeps its first proposal for a slot",
+        rule: "a leader proposes one command per ballot and slot",
         violates: [OneCommander],
         counterexample: "overwrite_proposal.ron",
     }
