@@ -394,13 +394,14 @@ impl VerdictWriter<'_> {
                 format!("{acceptor} is a standby, so it has no vote in the first slot.")
             }
             Reason::TwoCommandsInBallot([one, other]) => format!(
-                "A ballot has only one command, so ballot {} can't have both {} and {}.",
+                "A ballot has only one command per slot, so ballot {} can't have both {} and {}.",
                 self.ballot_text(one.ballot),
                 one.command,
                 other.command
             ),
             Reason::AlreadyProposed { proposed, asked } => format!(
-                "{} has already proposed {proposed} in ballot {}, and a ballot has only one command.",
+                "{} has already proposed {proposed} in ballot {}, \
+                 and a ballot has only one command per slot.",
                 asked.ballot.leader, asked.ballot
             ),
             Reason::AlreadyVoted { acceptor, ballot } => format!(
@@ -505,7 +506,8 @@ impl VerdictWriter<'_> {
             0 if first == last => format!("That ballot can't also have {any_command}."),
             0 => format!("No ballot in that range can have {any_command}."),
             _ => format!(
-                "In that range, only {} can have {any_command}, and a ballot has only one command.",
+                "In that range, only {} can have {any_command}, \
+                 and a ballot has only one command per slot.",
                 self.ballot_list(open_ballots.iter().copied())
             ),
         };
