@@ -49,7 +49,7 @@ pub const GLOSSARY: &[(&str, &str)] = &[
     ("acceptor", "Adopts ballots and accepts pvalues: the protocol's memory."),
     ("slot", "A position in the replicated log."),
     ("ballot", "A round and a leader's id. Higher ballots preempt lower ones."),
-    ("quorum", "Enough acceptors, usually a majority. Any two quorums overlap."),
+    ("quorum", "Enough acceptors, usually a majority. Majorities overlap."),
     ("scout", "Runs phase 1, the election, for one ballot."),
     ("commander", "Runs phase 2 for one pvalue."),
     ("p1a, p1b", "A request to adopt a ballot, and the promise or rejection."),
