@@ -165,7 +165,7 @@ fn sequence_diagram_lists_a_dropped_message_in_its_place() {
         &output,
         &[
             "Delivered, L0 to A2: p1a(0.0)\n",
-            "Lost, A2 to L0: p1b(0.0, [⟨0.1, 1, B⟩])\n",
+            "Dropped, A2 to L0: p1b(0.0, [⟨0.1, 1, B⟩])\n",
             "Delivered, L0 to A2: p2a(⟨0.0, 1, A⟩)\n",
         ],
     );
@@ -181,13 +181,22 @@ fn sequence_diagram_merges_deliveries_of_equal_messages_but_not_drops() {
     assert_eq!(
         diagram.skip(1).take(5).collect::<Vec<_>>(),
         [
-            "Lost, L0 to A0: p1a(0.0)",
-            "Lost, L0 to A1: p1a(0.0)",
+            "Dropped, L0 to A0: p1a(0.0)",
+            "Dropped, L0 to A1: p1a(0.0)",
             "Delivered, L0 to A2 and A3: p1a(0.0)",
-            "Lost, L0 to A4: p1a(0.0)",
+            "Dropped, L0 to A4: p1a(0.0)",
             "Delivered, A2 to L0: p1b(0.0, [])",
         ]
     );
+}
+
+/// Line mode doesn't repeat a sentence that was already on the screen. So the diagram's sentence
+/// about a drop must differ from the picture's sentence about a message that has just been lost.
+#[test]
+fn sequence_diagram_and_picture_both_report_a_lost_message() {
+    let output = run_plain(&["sandbox"], "elect L0\ndrop L0>A0\ntab\ntab\ncrash A0\nresend L0\n");
+    let message = "L0 to A0: p1a(0.0)";
+    assert_in_order(&output, &["A sequence diagram of", message, "A0 crashes", message]);
 }
 
 #[test]

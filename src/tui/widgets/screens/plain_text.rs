@@ -174,7 +174,10 @@ fn sequence_diagram_as_sentences(run_view: &RunView<'_>, first_step: u32) -> Vec
     let arrows = steps.filter_map(|step| SpokenArrow::of(run_view, step)).collect_vec();
     for group in arrows.chunk_by(SpokenArrow::shares_sentence_with) {
         let SpokenArrow { envelope, is_dropped, remark } = &group[0];
-        let outcome = if *is_dropped { "Lost" } else { "Delivered" };
+        // Say "Dropped", because the description of the picture already says "Lost". An
+        // announcement leaves out any sentence that was on the previous screen, so equal sentences
+        // would hide each other.
+        let outcome = if *is_dropped { "Dropped" } else { "Delivered" };
         let senders = join_with_and(group.iter().map(|arrow| arrow.envelope.from).unique());
         let receivers = join_with_and(group.iter().map(|arrow| arrow.envelope.to).unique());
         let message = view.notation(Detail::Full).message(&envelope.message);
@@ -214,8 +217,8 @@ impl<'a> SpokenArrow<'a> {
     /// Returns `true` if both arrows deliver equal messages and have the same remark. Such messages
     /// travel at the same time. Examples are a broadcast and the identical replies to it.
     ///
-    /// A dropped message always gets a sentence of its own. A shared sentence, such as "Lost, R0
-    /// and R1 to L0 and L1", could also name messages that arrived.
+    /// A dropped message always gets a sentence of its own. A shared sentence, such as "Dropped,
+    /// R0 and R1 to L0 and L1", could also name messages that arrived.
     fn shares_sentence_with(&self, next: &Self) -> bool {
         if self.is_dropped || next.is_dropped {
             return false;
