@@ -217,7 +217,7 @@ fn model_checker_takes_one_question_after_another() {
     let lines = "reach A0 0.0 A, A1 0.0 B\nreach A3 0.0 A\nesc\nreach A0 0.0 A\n";
     assert_in_order(
         &run_plain(&["sandbox"], lines),
-        &["No. A ballot has only one command", "there is no A3", "Yes, in 7 steps"],
+        &["No. Ballot 0.0 can have only one command", "there is no A3", "Yes, in 7 steps"],
     );
 }
 

@@ -394,7 +394,7 @@ impl VerdictWriter<'_> {
                 format!("{acceptor} is a standby, so it has no vote in the first slot.")
             }
             Reason::TwoCommandsInBallot([one, other]) => format!(
-                "A ballot has only one command per slot, so ballot {} can't have both {} and {}.",
+                "Ballot {} can have only one command per slot, not both {} and {}.",
                 self.ballot_text(one.ballot),
                 one.command,
                 other.command

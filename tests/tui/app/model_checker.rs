@@ -291,6 +291,16 @@ fn verdicts_give_their_reasons() {
     insta::assert_snapshot!(verdicts.join("\n"));
 }
 
+/// A second row would be taken from the picture, which then has no room for its arrowheads.
+#[test]
+fn verdict_on_two_commands_in_one_ballot_fits_in_one_row() {
+    let mut tui = sandbox();
+    tui.resize(80, 24).enter(":", "reach A0 0.0 A, A1 0.0 B").wait(0);
+    let verdict = tui.verdict_or_error();
+    assert!(verdict.starts_with("No."), "{verdict}");
+    assert!(tui.text().lines().any(|row| row.contains(&verdict)), "{}", tui.text());
+}
+
 #[test]
 fn verdict_line_about_each_ballot_is_also_the_caption_of_that_ballots_last_vote() {
     let mut tui = sandbox_after("put k v");
