@@ -291,7 +291,7 @@ fn verdicts_give_their_reasons() {
     insta::assert_snapshot!(verdicts.join("\n"));
 }
 
-/// A second row would be taken from the picture, which then has no room for its arrowheads.
+/// A second row of the verdict would make the picture shorter, which can remove its arrowheads.
 #[test]
 fn verdict_on_two_commands_in_one_ballot_fits_in_one_row() {
     let mut tui = sandbox();

@@ -175,8 +175,7 @@ fn sequence_diagram_as_sentences(run_view: &RunView<'_>, first_step: u32) -> Vec
     for group in arrows.chunk_by(SpokenArrow::shares_sentence_with) {
         let SpokenArrow { envelope, is_dropped, remark } = &group[0];
         // Say "Dropped", because the description of the picture already says "Lost". An
-        // announcement leaves out any sentence that was on the previous screen, so equal sentences
-        // would hide each other.
+        // announcement lists only what is new, so equal sentences would hide each other.
         let outcome = if *is_dropped { "Dropped" } else { "Delivered" };
         let senders = join_with_and(group.iter().map(|arrow| arrow.envelope.from).unique());
         let receivers = join_with_and(group.iter().map(|arrow| arrow.envelope.to).unique());
