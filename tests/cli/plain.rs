@@ -190,8 +190,8 @@ fn sequence_diagram_merges_deliveries_of_equal_messages_but_not_drops() {
     );
 }
 
-/// Line mode doesn't repeat a sentence that was already on the screen. So the diagram's sentence
-/// about a drop must differ from the picture's sentence about a message that has just been lost.
+/// Line mode announces only what is new. So the diagram's sentence about a drop must differ from
+/// the picture's sentence about a message that has just been lost.
 #[test]
 fn sequence_diagram_and_picture_both_report_a_lost_message() {
     let output = run_plain(&["sandbox"], "elect L0\ndrop L0>A0\ntab\ntab\ncrash A0\nresend L0\n");
