@@ -45,6 +45,8 @@ impl DrawnScreen {
             let text = text.split("  ").next()?.split(" ▲").next()?.split(" ▼").next()?;
             let label = text.split(|symbol| WIRE_SYMBOLS.contains(symbol)).next()?;
             let label = label.split_inclusive(" delivered").next()?;
+            // Stop before a dot such as `5●`, because a dot may follow after a single space.
+            let label = label.split(' ').take_while(|word| !word.contains('●')).join(" ");
             let is_free = |dx: &u16| !is_in_flight(Position::new(x + dx, y));
             let width = (0..label.chars().count() as u16).take_while(is_free).count();
             let has_text = label.chars().take(width.min(4)).any(char::is_alphabetic);
