@@ -289,6 +289,16 @@ fn every_message_has_a_wire_on_the_first_pages_that_a_student_sees() {
 }
 
 #[test]
+fn faq_answer_on_a_growing_log_leaves_room_for_the_wires_of_its_election() {
+    let faq = built_in_lessons().iter().find(|lesson| lesson.id == "faq").unwrap();
+    let title = "Does the log grow forever?";
+    let index = faq.pages.iter().position(|entry| entry.title.as_str() == title).unwrap();
+    let mut tui = page("faq", index + 1);
+    tui.repeat("page-down", 3).shows("In the next election");
+    assert_eq!(assert_wires_are_true(&tui).len(), 3, "{}", DrawnScreen::of(&tui));
+}
+
+#[test]
 fn label_that_is_alone_on_its_wire_on_a_slide_is_centered_and_names_no_ends() {
     let slides = [(25, 3), (27, 3), (32, 3), (35, 3)];
     for ((width, height), (number, wires)) in iproduct!([(80, 24), (160, 45)], slides) {
