@@ -17,7 +17,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::{Color, Style};
 
-use crate::common::screen::Tui;
+use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{
     DrawnScreen, cluster, continue_at_random, for_each_sampled_lesson_frame, page, sandbox, slide,
 };
@@ -290,7 +290,7 @@ fn every_message_has_a_wire_on_the_first_pages_that_a_student_sees() {
 
 #[test]
 fn faq_answer_on_a_growing_log_leaves_room_for_the_wires_of_its_election() {
-    let faq = built_in_lessons().iter().find(|lesson| lesson.id == "faq").unwrap();
+    let faq = lesson("faq");
     let title = "Does the log grow forever?";
     let index = faq.pages.iter().position(|entry| entry.title.as_str() == title).unwrap();
     let mut tui = page("faq", index + 1);
