@@ -440,9 +440,11 @@ fn shell_command_in_the_teaching_guide_counts_results_in_plain_text_csv_and_html
     for format in formats {
         let dir = tempfile::tempdir().unwrap();
         let results = dir.path().join("results");
-        std::fs::create_dir(&results).unwrap();
+        // Moodle's archive of submissions has a folder for each student.
+        let student_folder = results.join("Ann Lee");
+        std::fs::create_dir_all(&student_folder).unwrap();
         let texts = reports.each_ref().map(|report| format(report));
-        std::fs::write(results.join("first"), &texts[0]).unwrap();
+        std::fs::write(student_folder.join("first"), &texts[0]).unwrap();
         std::fs::write(results.join("others"), texts[1..].concat()).unwrap();
 
         let mut shell = std::process::Command::new("sh");
