@@ -72,7 +72,8 @@ fn with_reference_sheet_suggestion(error: CliError) -> CliError {
 fn write_reference_sheet(path: &Path, markdown: &str) -> Result<(), CliError> {
     if !matches!(file_io::lowercase_extension(path).as_deref(), None | Some("md" | "txt")) {
         let message = "a reference sheet is Markdown, so its name must end in .md or .txt; to get \
-                       another format, convert it, as in `pandoc sheet.md -o sheet.pdf`";
+                       another format, convert it, as in \
+                       `pandoc sheet.md -V geometry=landscape -o sheet.pdf`";
         return Err(CliError::Usage(message.to_owned()));
     }
     file_io::write_new_file(path, markdown)
