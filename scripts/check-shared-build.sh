@@ -4,6 +4,10 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
+# Make `sort` and `comm` use the same order. On Ubuntu 26.04, `sort` follows the locale, while
+# `comm` compares bytes.
+export LC_ALL=C
+
 crates_with_features() {
     cargo tree --locked --edges "$1" --prefix none --format '{p} [{f}]' | sed 's/ (\*)$//' | sort -u
 }
