@@ -37,7 +37,10 @@ pub const DARK: SvgTheme =
 pub const LIGHT: SvgTheme =
     SvgTheme { foreground: "#1e1e1e", dim: "#787878", background: "#ffffff" };
 
-const FONT_GROUP_START_TAG: &str = "<g font-family=\"ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace\" font-size=\"15\">\n";
+/// Starts the group that sets the font. DejaVu Sans Mono is listed first, because LibreOffice uses
+/// only the first font in the list, and comes with that font.
+const FONT_GROUP_START_TAG: &str =
+    "<g font-family=\"'DejaVu Sans Mono', Menlo, Consolas, monospace\" font-size=\"15\">\n";
 
 /// Returns an SVG image of one screen, or a looping animation of several.
 ///
