@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::engine::sim::{BackOff, Clock};
-use paxoscope::tui::app::PanelTab;
+use paxoscope::tui::app::{KeyAvailability, Move, PanelTab};
 
 use crate::common::screen::{Tui, lesson};
 
@@ -238,6 +238,36 @@ fn screen_says_why_there_is_no_progress() {
     play_for_seconds(duel.press("t g"), 5);
     select_next_back_off(select_next_back_off(&mut duel)).press("g g");
     play_until_shown(&mut duel, 4, "The leaders keep preempting each other");
+}
+
+/// Returns `true` if the key bar shows `>` as available.
+fn offers_next_milestone(tui: &Tui) -> bool {
+    let hints = tui.app.key_hints();
+    let hint = hints.iter().find(|hint| hint.command == Move::NextMilestone.into());
+    hint.unwrap().availability == KeyAvailability::Available
+}
+
+#[test]
+fn milestone_key_is_unavailable_while_the_run_is_stuck() {
+    let mut tui = sandbox();
+    tui.press("t").apply("crash L0; crash L1");
+    tui.press_until(">", 10, |tui| tui.app.was_last_input_refused());
+    // The timers keep firing, so the run still has a next step.
+    assert!(tui.scene().next_action.is_some());
+    assert!(!offers_next_milestone(&tui), "{}", tui.text());
+
+    tui.apply("restart L0");
+    assert!(offers_next_milestone(&tui), "{}", tui.text());
+    assert!(!tui.press(">").app.was_last_input_refused());
+}
+
+#[test]
+fn milestone_key_is_unavailable_if_the_run_has_no_next_step() {
+    let mut tui = Tui::sandbox(Cluster { clients: 0, ..Cluster::default() });
+    tui.press("t").apply("crash L0; crash L1");
+    tui.press_until(">", 10, |tui| tui.app.was_last_input_refused());
+    assert!(tui.scene().next_action.is_none());
+    assert!(!offers_next_milestone(&tui), "{}", tui.text());
 }
 
 #[test]

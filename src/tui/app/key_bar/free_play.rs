@@ -9,6 +9,7 @@ use crate::engine::sim::{ProgressVerdict, pick_rival};
 use crate::tui::app::input::targeted_commands::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
 use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move};
 use crate::tui::app::session::free_play::FreePlay;
+use crate::tui::app::session::free_play::navigation::is_timed_run_stuck_for_good;
 use crate::tui::scene::{Remedy, explain_stall};
 
 pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
@@ -91,7 +92,8 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
         if can_preempt { [&PREEMPT, &CRASH, &ELECT] } else { [&CRASH, &PREEMPT, &ELECT] };
     hints.extend(targeted_commands.map(Menu::Target).map(KeyHint::new));
     if play.is_timed() {
-        hints.push(KeyHint::labeled(Move::NextMilestone, "milestone"));
+        let can_advance = play.next_action().is_some() && !is_timed_run_stuck_for_good(play.run());
+        hints.push(KeyHint::labeled(Move::NextMilestone, "milestone").available_if(can_advance));
     }
     hints.push(KeyHint::new(Move::Digit(1)));
     hints.extend([Menu::Faq, Menu::Bugs].map(KeyHint::new));

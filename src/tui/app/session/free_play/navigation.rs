@@ -227,7 +227,7 @@ fn milestone_notice(play: &FreePlay) -> Option<String> {
 
 /// Returns `true` if a timed run has stalled and can't decide any further slot. Such a run never
 /// runs out of steps, because its timers keep firing.
-fn is_timed_run_stuck_for_good(run: &RunTree) -> bool {
+pub(crate) fn is_timed_run_stuck_for_good(run: &RunTree) -> bool {
     let Some(clock) = run.clock() else {
         return false;
     };
