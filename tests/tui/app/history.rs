@@ -271,7 +271,7 @@ proptest! {
                 tui = Tui::of(Session::from_scenario_text("run.ron", &file).unwrap().0);
             }
             3 => _ = tui.press("home").repeat("space", steps),
-            4 => _ = tui.press("space left"),
+            4 => press_until_refused(&mut tui, "space left"),
             _ => _ = tui.press("z").repeat("space", steps),
         }
         prop_assert!(!has_fault(tui.repeat("space", 3)), "{}", tui.text());
