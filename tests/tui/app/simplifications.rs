@@ -300,8 +300,15 @@ fn leader_that_is_said_to_time_out_does_so_in_timed_mode_after_random_faults() {
                 let actions = run.action_lines_after_step(0).join("; ");
                 let case = format!("seed {seed}: {claim:?} in {setup:?} after {actions}");
                 assert!(times_out_in_timed_mode(run.state(), claim.leader), "{case}");
-                // A bug may keep a leader from winning even though it can reach a quorum.
-                if setup.options.bugs.is_empty() || !claim.can_win {
+                let is_exempt = if claim.can_win {
+                    // A bug may keep a leader from winning even though it can reach a quorum.
+                    !setup.options.bugs.is_empty()
+                } else {
+                    // With this bug, a leader that is cut off can win with an old promise. The note
+                    // on the screen describes correct Paxos.
+                    setup.options.has_bug(Bug::StaleP1b)
+                };
+                if !is_exempt {
                     assert_eq!(can_win_election(&run, claim.leader), claim.can_win, "{case}");
                 }
                 *counts.entry((claim.can_win, next_action.is_some())).or_insert(0) += 1;
