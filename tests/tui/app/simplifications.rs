@@ -304,8 +304,8 @@ fn leader_that_is_said_to_time_out_does_so_in_timed_mode_after_random_faults() {
                     // A bug may keep a leader from winning even though it can reach a quorum.
                     !setup.options.bugs.is_empty()
                 } else {
-                    // With this bug, a leader that is cut off can win with an old promise. The note
-                    // on the screen describes correct Paxos.
+                    // With this bug, a leader that is cut off can win with an old promise. The
+                    // screen still says that it can't win, which is true of correct Paxos.
                     setup.options.has_bug(Bug::StaleP1b)
                 };
                 if !is_exempt {
