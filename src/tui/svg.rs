@@ -37,10 +37,9 @@ pub const DARK: SvgTheme =
 pub const LIGHT: SvgTheme =
     SvgTheme { foreground: "#1e1e1e", dim: "#787878", background: "#ffffff" };
 
-/// Starts the group that sets the font. DejaVu Sans Mono is listed first, because LibreOffice uses
-/// only the first font in the list, and comes with DejaVu Sans Mono.
-///
-/// If this tag changes, [`is_rendered_image`] no longer recognizes the images of earlier versions.
+// DejaVu Sans Mono is listed first, because LibreOffice uses only the first font in the list, and
+// comes with DejaVu Sans Mono. Changing the list stops `is_rendered_image` from recognizing images
+// that were exported before the change.
 const FONT_GROUP_START_TAG: &str =
     "<g font-family=\"'DejaVu Sans Mono', Menlo, Consolas, monospace\" font-size=\"15\">\n";
 
