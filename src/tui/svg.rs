@@ -38,8 +38,7 @@ pub const LIGHT: SvgTheme =
     SvgTheme { foreground: "#1e1e1e", dim: "#787878", background: "#ffffff" };
 
 // DejaVu Sans Mono is listed first, because LibreOffice uses only the first font in the list, and
-// comes with DejaVu Sans Mono. Changing the list stops `is_rendered_image` from recognizing images
-// that were exported before the change.
+// comes with DejaVu Sans Mono.
 const FONT_GROUP_START_TAG: &str =
     "<g font-family=\"'DejaVu Sans Mono', Menlo, Consolas, monospace\" font-size=\"15\">\n";
 
