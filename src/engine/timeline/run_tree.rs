@@ -59,6 +59,12 @@ impl RunSize {
             || self.events >= MAX_EVENTS
             || self.messages_in_flight >= MAX_IN_FLIGHT_SUM
     }
+
+    const fn is_near_limit(self) -> bool {
+        self.steps >= MAX_STEPS / 5 * 4
+            || self.events >= MAX_EVENTS / 5 * 4
+            || self.messages_in_flight >= MAX_IN_FLIGHT_SUM / 5 * 4
+    }
 }
 
 /// All runs that have been tried from one initial state, and the current position among them.
@@ -183,6 +189,12 @@ impl RunTree {
     /// Returns `true` if the tree has reached its size limit and accepts no new steps.
     pub fn is_full(&self) -> bool {
         self.size.is_at_limit()
+    }
+
+    /// Returns `true` if the tree has used up four fifths of any part of its size limit.
+    #[doc(hidden)]
+    pub fn is_nearly_full(&self) -> bool {
+        self.size.is_near_limit()
     }
 
     /// Returns a number that grows with every change to the tree, or to the position in it.
