@@ -14,10 +14,10 @@ use itertools::{Itertools, chain};
 use super::speaker_notes;
 use super::speaker_notes::NotesPublisher;
 use crate::cli::error::CliError;
-use crate::cli::file_io::{DISK_TIMEOUT, FileKind, IfExists};
+use crate::cli::file_io::{FileKind, IfExists};
 use crate::cli::flags::{ClusterArgs, DisplayFlags};
 use crate::cli::output::print_error;
-use crate::cli::storage::Storage;
+use crate::cli::storage::{DISK_TIMEOUT, Storage};
 use crate::cli::terminal;
 use crate::cli::{file_io, load, output, plain, storage};
 use crate::engine::syntax::Scenario;
@@ -203,7 +203,7 @@ fn save_run_as(working_dir: &Path, name: String, text: String, may_replace: bool
     let (sender, reply) = mpsc::channel();
     let write = move || sender.send(write_run_file(name, &path, &text, may_replace));
     let thread = thread::Builder::new().spawn(write);
-    let outcome = thread.and_then(|_| file_io::wait_for_disk(&reply, DISK_TIMEOUT));
+    let outcome = thread.and_then(|_| storage::wait_for_disk(&reply, DISK_TIMEOUT));
     outcome.unwrap_or_else(|error| failure_to(&format!("save to {shown_path}"), &error))
 }
 

@@ -15,6 +15,7 @@
 //! windows have changed. If the report is late, the user sees "not saved".
 
 mod directory;
+mod disk_timeout;
 mod run_lock;
 mod worker;
 
@@ -28,12 +29,13 @@ use std::{io, thread};
 
 use directory::{FileStamp, pair_with_file_stamp};
 pub(crate) use directory::{data_dir, ron_files_in, user_lesson_files};
+use disk_timeout::disk_timeout_error;
+pub(crate) use disk_timeout::{DISK_TIMEOUT, wait_for_disk};
 use itertools::{Itertools, chain};
 pub(crate) use worker::read_all_progress;
 use worker::{DiskReport, Job, ReportRequest, Worker, is_report_overdue};
 
 use super::file_io;
-use super::file_io::{DISK_TIMEOUT, disk_timeout_error};
 use crate::tui::app::{App, Effect, EffectOutcome, SaveData, SaveFileKey};
 
 /// How long the program waits for its last writes when it exits.
@@ -199,7 +201,7 @@ impl Storage {
     pub(crate) fn open_run(&self, app: &mut App, stem: &str) -> Vec<Effect> {
         let key = SaveFileKey::Run(stem.to_owned());
         let reply = self.submit_job(move |worker| worker.lock_and_read_run(&key));
-        let (text, lock_result) = match file_io::wait_for_disk(&reply, DISK_TIMEOUT) {
+        let (text, lock_result) = match wait_for_disk(&reply, DISK_TIMEOUT) {
             Ok(opened) => opened,
             Err(error) => {
                 return app.handle_outcome(EffectOutcome::Failed(format!(
@@ -226,7 +228,7 @@ impl Storage {
     pub(crate) fn delete_run(&self, stem: &str) -> io::Result<()> {
         let key = SaveFileKey::Run(stem.to_owned());
         let reply = self.submit_job(move |worker| worker.delete_run(&key));
-        file_io::wait_for_disk(&reply, DISK_TIMEOUT)
+        wait_for_disk(&reply, DISK_TIMEOUT)
     }
 
     /// Waits until everything is written.
@@ -235,7 +237,7 @@ impl Storage {
     ///
     /// Fails if a write fails or takes too long. The worker keeps the data, and tries again later.
     pub(crate) fn flush(&self) -> io::Result<()> {
-        file_io::wait_for_disk(&self.submit_job(Worker::write_pending), DISK_TIMEOUT)
+        wait_for_disk(&self.submit_job(Worker::write_pending), DISK_TIMEOUT)
     }
 
     /// Writes everything and releases the locks.
@@ -251,6 +253,6 @@ impl Storage {
             *worker = Worker::default();
             written
         });
-        file_io::wait_for_disk(&reply, CLOSE_TIMEOUT)
+        wait_for_disk(&reply, CLOSE_TIMEOUT)
     }
 }

@@ -18,9 +18,10 @@ use super::directory::{
     FileStamp, PROGRESS_DIR, RUNS_DIR, is_missing, pair_with_file_stamp, progress_file_name,
     read_file_stamp, ron_files_in, unused_backup_path,
 };
+use super::disk_timeout::{DISK_TIMEOUT, disk_timeout_error};
 use super::run_lock::RunLock;
 use crate::cli::file_io;
-use crate::cli::file_io::{DISK_TIMEOUT, IfExists, disk_timeout_error};
+use crate::cli::file_io::IfExists;
 use crate::tui::app::{App, SaveData, SaveFileKey};
 
 /// A closure that the app sends to run on the worker's thread.
