@@ -16,20 +16,23 @@
 mod action;
 mod action_script;
 mod error;
+mod field_path;
 mod lexer;
 mod message_description;
 mod predicate;
 mod reach;
+mod ron_error;
 mod ron_file;
 mod scenario;
 
 pub use action::{format_action, parse_action};
 pub use action_script::{format_steps, parse_actions};
 pub use error::{ActionError, FileError, TextPosition};
+pub use field_path::{FieldError, FieldPath};
 pub use message_description::format_message;
 pub use predicate::format_predicate;
 pub use reach::parse_reach;
-pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
+pub use ron_file::{FormatVersion, parse_ron};
 pub use scenario::{Branch, Caption, RunPosition, Scenario, TimedLine};
 
 // These types are public only for the application and its tests.
@@ -41,9 +44,8 @@ pub(crate) use error::{
     did_you_mean, escape_unprintable, is_unprintable, quote_user_input, suggestion_suffix,
     unknown_name_message,
 };
+pub(crate) use field_path::PathSegment;
 pub(crate) use reach::{example_reach_query, resembles_reach_query};
-pub(crate) use ron_file::{
-    BACKSLASH_ADVICE, PathSegment, StructHints, UNCLOSED_STRING_ADVICE, parse_ron_with_hints,
-    root_struct_name,
-};
+pub(crate) use ron_error::{BACKSLASH_ADVICE, StructHints, UNCLOSED_STRING_ADVICE};
+pub(crate) use ron_file::{parse_ron_with_hints, root_struct_name};
 pub(crate) use scenario::{check_cluster_setup, format_cluster_and_options};

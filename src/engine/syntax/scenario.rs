@@ -17,7 +17,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, ser};
 
 use super::action::parse_workload_request;
 use super::error::{ActionError, FileError, is_unprintable, quote_user_input};
-use super::ron_file::{FieldError, FieldPath, FormatVersion, parse_ron, ron_options};
+use super::field_path::{FieldError, FieldPath};
+use super::ron_file::{FormatVersion, parse_ron, ron_options};
 use crate::engine::protocol::{Cluster, CommandName, ProtocolOptions};
 use crate::engine::sim::{ClientRequest, Setup, TimingSetting, World};
 
