@@ -30,7 +30,7 @@ use std::{io, thread};
 use directory::{FileStamp, pair_with_file_stamp};
 pub(crate) use directory::{data_dir, ron_files_in, user_lesson_files};
 use disk_timeout::disk_timeout_error;
-pub(crate) use disk_timeout::{DISK_TIMEOUT, wait_for_disk};
+pub(crate) use disk_timeout::{DISK_TIMEOUT, failure_to, wait_for_disk};
 use itertools::{Itertools, chain};
 pub(crate) use worker::read_all_progress;
 use worker::{DiskReport, Job, ReportRequest, Worker, is_report_overdue};
