@@ -1,6 +1,7 @@
 //! Tests that run the binary. Only `terminal` and `malicious_input` give it a terminal.
 
 mod check_and_export;
+mod encodings;
 mod figures;
 mod file_io;
 mod file_kinds;

@@ -5,6 +5,8 @@ use std::io;
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 
+use encoding_rs_io::DecodeReaderBytesBuilder;
+
 use super::path::{display_path, file_error, is_stdio};
 use crate::engine::syntax::{FileError, TextPosition};
 
@@ -12,33 +14,39 @@ const MAX_FILE_MEGABYTES: u64 = 64;
 const MAX_FILE_BYTES: u64 = MAX_FILE_MEGABYTES << 20;
 
 /// Opens a file for reading, or standard input if `path` is `-`.
+///
+/// The reader removes a byte order mark. If the mark says that the file is in UTF-16, the reader
+/// converts the file to UTF-8. It returns all other bytes as they are, even if they are not UTF-8.
 pub(crate) fn open_file_or_stdin(path: &Path) -> io::Result<Box<dyn BufRead>> {
-    if is_stdio(path) {
-        return Ok(Box::new(io::stdin().lock()));
-    }
-    Ok(Box::new(BufReader::new(File::open(path)?)))
+    let bytes: Box<dyn Read> =
+        if is_stdio(path) { Box::new(io::stdin().lock()) } else { Box::new(File::open(path)?) };
+    let decoded = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(bytes);
+    Ok(Box::new(BufReader::new(decoded)))
 }
 
 /// Reads a text file, or standard input if `path` is `-`.
 ///
 /// # Errors
 ///
-/// Fails if the file can't be read, is larger than 64 MB, or isn't UTF-8.
+/// Fails if the file can't be read, is larger than 64 MB, or is in neither UTF-8 nor UTF-16.
 pub(crate) fn read_text(path: &Path) -> Result<String, FileError> {
+    read_text_or_io_error(path).map_err(|error| file_error(path, &error))?
+}
+
+/// Like [`read_text`], but tells the two kinds of failure apart. The outer error means that the
+/// file can't be read, and the inner error means that its contents are refused.
+pub(crate) fn read_text_or_io_error(path: &Path) -> io::Result<Result<String, FileError>> {
     let name = display_path(path);
     let mut bytes = Vec::new();
     // Reading stops just past the limit, so that an endless input can't exhaust memory.
-    open_file_or_stdin(path)
-        .and_then(|file| file.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes))
-        .map_err(|error| file_error(path, &error))?;
+    open_file_or_stdin(path)?.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
         let message = format!("the file is too large: the limit is {MAX_FILE_MEGABYTES} MB");
-        return Err(FileError::new(&name, None, message));
+        return Ok(Err(FileError::new(&name, None, message)));
     }
-    String::from_utf8(bytes).map_err(|error| {
-        let valid_len = error.utf8_error().valid_up_to();
-        let valid = String::from_utf8_lossy(&error.as_bytes()[..valid_len]);
-        let position = TextPosition::from_byte_offset(&valid, valid_len);
-        FileError::new(&name, Some(position), "the file is not text: expected UTF-8")
-    })
+    Ok(String::from_utf8(bytes).map_err(|error| {
+        let valid = error.as_bytes().utf8_chunks().next().map_or("", |chunk| chunk.valid());
+        let position = TextPosition::from_byte_offset(valid, valid.len());
+        FileError::new(&name, Some(position), "this is not UTF-8 text; save the file as UTF-8")
+    }))
 }

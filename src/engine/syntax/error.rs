@@ -86,8 +86,7 @@ impl FileError {
         let Some(TextPosition { line, column }) = self.position else {
             return self.to_string();
         };
-        let source = source.trim_start_matches('\u{feff}');
-        let Some(text) = line.checked_sub(1).and_then(|n| source.lines().nth(n)) else {
+        let Some(text) = line.checked_sub(1).and_then(|n| strip_bom(source).lines().nth(n)) else {
             return self.to_string();
         };
         let text = text.replace(|char| is_unprintable(char) && char != '\t', "\u{fffd}");
@@ -114,6 +113,12 @@ impl fmt::Display for FileError {
 }
 
 impl std::error::Error for FileError {}
+
+/// Removes the byte order mark that some editors put at the start of a file. A program that uses
+/// this library may have left the mark in, as `fs::read_to_string` does.
+pub(crate) fn strip_bom(text: &str) -> &str {
+    text.strip_prefix('\u{feff}').unwrap_or(text)
+}
 
 /// Puts user input in backticks, truncated and safe to print to a terminal.
 pub(crate) fn quote_user_input(text: &str) -> String {

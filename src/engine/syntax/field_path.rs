@@ -8,8 +8,8 @@ use std::fmt;
 use serde::Deserializer;
 use serde::de::{DeserializeSeed, Error as _, IgnoredAny, MapAccess, SeqAccess, Visitor};
 
-use super::error::{FileError, TextPosition};
-use super::ron_file::{ron_options, strip_bom};
+use super::error::{FileError, TextPosition, strip_bom};
+use super::ron_file::ron_options;
 
 /// The path from the root of a RON document to one of its values, such as `pages[3].title`.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -41,8 +41,8 @@ pub use scenario::{Autosave, SavedExperiment, SavedFrame};
 
 pub(crate) use action_script::parse_actions_rejecting_typos;
 pub(crate) use error::{
-    did_you_mean, escape_unprintable, is_unprintable, quote_user_input, suggestion_suffix,
-    unknown_name_message,
+    did_you_mean, escape_unprintable, is_unprintable, quote_user_input, strip_bom,
+    suggestion_suffix, unknown_name_message,
 };
 pub(crate) use field_path::PathSegment;
 pub(crate) use reach::{example_reach_query, resembles_reach_query};

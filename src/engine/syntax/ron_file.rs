@@ -4,7 +4,7 @@ use ron::extensions::Extensions;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::error::{FileError, TextPosition, escape_unprintable, is_unprintable};
+use super::error::{FileError, TextPosition, escape_unprintable, is_unprintable, strip_bom};
 use super::ron_error::{
     StructHints, advice_on_predicate_arguments, describe_error, describe_mistake_in_string,
 };
@@ -55,11 +55,6 @@ pub(crate) fn root_struct_name(text: &str) -> Option<&str> {
     let value = ron::Deserializer::from_str(strip_bom(text)).ok()?.remainder();
     let name = value.split(|char: char| !char.is_alphanumeric()).next()?;
     (!name.is_empty()).then_some(name)
-}
-
-/// Removes the byte order mark that some editors put at the start of a file.
-pub(super) fn strip_bom(text: &str) -> &str {
-    text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
 /// The `format` field of a file. It serializes as the number 1, and reading any other number fails.

@@ -15,7 +15,7 @@ use crate::engine::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions
 use crate::engine::sim::Setup;
 use crate::engine::syntax::{
     FieldError, FieldPath, FileError, FormatVersion, PathSegment, StructHints, check_cluster_setup,
-    did_you_mean, parse_ron_with_hints, root_struct_name,
+    did_you_mean, parse_ron_with_hints, root_struct_name, strip_bom,
 };
 use crate::engine::wording::truncate;
 
@@ -189,6 +189,7 @@ impl Lesson {
             let message = format!("the file is too large: a lesson can be at most {max_kib} KiB");
             return Err(FileError::new(file, None, message));
         }
+        let text = strip_bom(text);
         let parsed: Result<Self, _> = parse_ron_with_hints(file, text, HINTS);
         // If both checks find an error, report the one that comes first in the file, because it may
         // have caused the other.

@@ -45,7 +45,6 @@ impl StringLiteral<'_> {
 /// valid RON, such as `\neq` in an ordinary string, so the parser alone would miss them. `file` is
 /// the name to use in the error.
 pub(super) fn first_string_mistake(file: &str, source: &str) -> Option<FileError> {
-    let source = source.trim_start_matches('\u{feff}');
     let (offset, message) =
         string_literals(source, 0).find_map(|literal| literal.first_mistake())?;
     Some(FileError::new(file, Some(TextPosition::from_byte_offset(source, offset)), message))
@@ -77,7 +76,6 @@ impl PlaceInText {
         if self.word.is_empty() {
             return None;
         }
-        let source = source.trim_start_matches('\u{feff}');
         let literal = string_literals(source, string.byte_offset_in(source)).next()?;
         let (index, _) =
             literal.contents.match_indices(&self.word).nth(self.earlier_occurrences)?;

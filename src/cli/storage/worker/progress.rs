@@ -7,7 +7,7 @@
 use std::fs::{File, TryLockError};
 use std::path::Path;
 use std::time::{Duration, Instant};
-use std::{fs, io, thread};
+use std::{io, thread};
 
 use super::Worker;
 use crate::cli::file_io;
@@ -81,8 +81,8 @@ impl Worker {
         if is_missing(path) {
             return Ok(None);
         }
-        let text = String::from_utf8_lossy(&fs::read(path)?).into_owned();
-        let error = match LessonProgress::parse(&file_stem(path), &text) {
+        let text = file_io::read_text_or_io_error(path)?;
+        let error = match text.and_then(|text| LessonProgress::parse(&file_stem(path), &text)) {
             Ok(progress) => return Ok(Some(progress)),
             Err(error) => error.message,
         };
