@@ -5,11 +5,15 @@ use itertools::Itertools;
 
 use super::error::{ActionError, quote_user_input};
 use super::lexer::{Lexer, parse_existing_node};
-use crate::engine::protocol::{Message, MessageKind, ProcessId, Slot};
+use crate::engine::protocol::{Message, MessageKind, ProcessId};
 use crate::engine::sim::{BallotNum, Envelope, Machine, World, message_tokens};
 
 /// Maximum number of candidate messages listed in an error.
 const MAX_LISTED_MESSAGES: usize = 6;
+
+/// The maximum number of pvalues that an action lists, unless they are needed to tell two messages
+/// apart. A `p1b` can carry thousands, and a saved run would otherwise repeat them in each election.
+const MAX_LISTED_PVALUES: usize = 3;
 
 /// The explanation for a missing message, used if the sender can't reach the receiver.
 pub(super) const WHY_LOST: &str =
@@ -18,8 +22,12 @@ pub(super) const WHY_LOST: &str =
 /// Formats a message as it is typed in an action, such as `p1a(0.0)`, without sender or receiver.
 ///
 /// A `p2b` does not normally show its command. If that would make two messages on the same link
-/// look identical, the command is added: `p2b(0.0, 1, for A)`.
+/// look identical, the command is added: `p2b(0.0, 1, for A)`. A `p1b` or an `adopted` with many
+/// pvalues shows only its ballot, as in `p1b(7.1)`, if that identifies it on its link.
 pub fn format_message(envelope: &Envelope, world: &World) -> String {
+    if let Some(text) = format_without_pvalues(envelope, world) {
+        return text;
+    }
     let text = envelope.message.to_string();
     let is_ambiguous = matches!(envelope.message, Message::P2b { .. })
         && world
@@ -31,6 +39,19 @@ pub fn format_message(envelope: &Envelope, world: &World) -> String {
         return format_message_unambiguously(envelope);
     }
     text
+}
+
+/// Formats a message that has more than [`MAX_LISTED_PVALUES`] as just its kind and its ballot.
+/// Returns `None` for any other message, or if that text would also match another one on the link.
+fn format_without_pvalues(envelope: &Envelope, world: &World) -> Option<String> {
+    let message = &envelope.message;
+    message.reported_pvalues().filter(|pvalues| pvalues.len() > MAX_LISTED_PVALUES)?;
+    let (kind, ballot) = (message.kind(), message.ballot()?);
+    let is_lookalike = |other: &Message| {
+        other.kind() == kind && other.ballot() == Some(ballot) && other != message
+    };
+    let lookalike = world.network().find_on_link(envelope.from, envelope.to, is_lookalike);
+    lookalike.is_none().then(|| format!("{kind}({ballot})"))
 }
 
 /// Formats a message, always including the command of a `p2b`.
@@ -69,10 +90,9 @@ pub(super) fn parse_in_flight_envelope(
     let Some(&first) = candidates.first() else {
         return Err(not_in_flight_error(world, from, to, description));
     };
-    let first_text = format_message_unambiguously(first);
-    let is_unique =
-        candidates.iter().all(|other| format_message_unambiguously(other) == first_text);
-    if is_unique {
+    if candidates.len() == 1
+        || candidates.iter().copied().map(format_message_unambiguously).all_equal()
+    {
         return Ok(first.clone());
     }
     let texts = candidates.iter().map(|other| format_message(other, world));
@@ -129,16 +149,14 @@ fn matching_envelopes<'a>(
         envelopes.filter(|envelope| !wants_no_ballot || envelope.message.ballot().is_none());
     let mut exact_matches = Vec::new();
     let mut prefix_matches = Vec::new();
-    // After an election, a link can hold a message for each of a thousand slots. Formatting them
-    // all is slow, so skip those with the wrong slot. If the user typed a slot, it is one of the
-    // two fields after the message's kind.
-    let typed_slots = typed
-        .get(1..3)
-        .map(|fields| fields.iter().filter_map(|field| field.parse().ok()).collect::<Vec<Slot>>());
-    for envelope in envelopes {
-        if let (Some(typed_slots), Some(slot)) = (&typed_slots, envelope.message.slot())
-            && !typed_slots.contains(&slot)
+    for envelope in envelopes.filter(|envelope| may_match(&typed, &envelope.message)) {
+        // If at most a kind and a ballot were typed, the pvalues needn't be formatted.
+        if let (Some(_), Some(ballot), ..=2) =
+            (envelope.message.reported_pvalues(), envelope.message.ballot(), typed.len())
         {
+            if typed.get(1).is_none_or(|typed| abbreviates(typed, &ballot.to_string())) {
+                prefix_matches.push(envelope);
+            }
             continue;
         }
         let long_form = tokenize(&format_message_unambiguously(envelope));
@@ -154,14 +172,42 @@ fn matching_envelopes<'a>(
     Ok(exact_matches)
 }
 
-/// Returns `true` if a message's `tokens` begin with the `typed` ones. A ballot may be typed
-/// without its leader: `5` matches `5.1`.
+/// Returns `false` if the kind, the round, the slot or the command of `message` rules out that it
+/// matches the `typed` tokens. A link can hold thousands of messages, and this check is much faster
+/// than formatting each of them.
+fn may_match(typed: &[String], message: &Message) -> bool {
+    let [kind, fields @ ..] = typed else {
+        return true;
+    };
+    let differs = |field: Option<&str>, number: Option<u32>| {
+        field.zip(number).is_some_and(|(field, number)| field.parse() != Ok(number))
+    };
+    let field = |index: usize| fields.get(index).map(String::as_str);
+    // The slot follows the ballot, if the message has a field for one.
+    let slot = || field(usize::from(message.request_ballot().is_some()));
+    let round = || field(0)?.split('.').next();
+    let is_other_command = || match message {
+        Message::Request { command } | Message::Response { command, .. } => {
+            field(0).is_some_and(|name| name != command.name().as_str())
+        }
+        _ => false,
+    };
+    kind == message.kind().name()
+        && !differs(slot(), message.slot().map(|slot| slot.0))
+        && !differs(round(), message.ballot().map(|ballot| ballot.seqnum))
+        && !is_other_command()
+}
+
+/// Returns `true` if a message's `tokens` begin with the `typed` ones.
 fn is_abbreviation_of(typed: &[String], tokens: &[String]) -> bool {
     typed.len() <= tokens.len()
-        && typed
-            .iter()
-            .zip(tokens)
-            .all(|(typed, token)| typed == token || token.split('.').next() == Some(typed))
+        && typed.iter().zip(tokens).all(|(typed, token)| abbreviates(typed, token))
+}
+
+/// Returns `true` if `typed` stands for `token`. A ballot may be typed without its leader: `5`
+/// stands for `5.1`.
+fn abbreviates(typed: &str, token: &str) -> bool {
+    typed == token || token.split('.').next() == Some(typed)
 }
 
 /// Reports that nothing matches, and lists the messages with the same sender or receiver.

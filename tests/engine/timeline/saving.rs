@@ -143,3 +143,37 @@ fn errors_in_branches_name_their_position() {
     );
     assert_eq!(error("at: (run: 1, step: 0)"), "a.ron:2:5: run 1 has no step 0");
 }
+
+/// Returns a run in which one slot has gone through `count` elections. Each p1b reports the votes
+/// of all the earlier ballots.
+fn run_with_elections(count: usize) -> RunTree {
+    let mut run = run_after("propose L0 1 x");
+    for _ in 0..count {
+        run.apply_line("elect L0; deliver all").unwrap();
+    }
+    run
+}
+
+#[test]
+fn saved_elections_grow_linearly_and_reopen() {
+    let [short, long] = [40, 80].map(run_with_elections);
+    let [short_text, long_text] = [&short, &long].map(|run| save(run).to_ron());
+    assert!(long_text.len() < short_text.len() * 21 / 10, "{long_text}");
+    assert_eq!(load(&long_text).state(), long.state());
+}
+
+#[test]
+fn long_p1b_messages_are_saved_in_full_only_if_they_share_a_ballot() {
+    let mut run = run_with_elections(5);
+    // A0 promises ballot 9.1, and then rejects two ballots of L0.
+    run.apply_line("elect L1 9; deliver L1>A0; deliver A0>L1").unwrap();
+    run.apply_line("elect L0; deliver L0>A0; elect L0; deliver L0>A0").unwrap();
+    let votes = "(0.0, 1, x), (1.0, 1, x), (2.0, 1, x), (3.0, 1, x), (4.0, 1, x)";
+    let lines = [6, 5].map(|round| format!("deliver A0>L0 p1b(9.1, [{votes}], to {round}.0)"));
+    for line in &lines {
+        run.apply_line(line).unwrap();
+    }
+    let saved = run.action_lines_after_step(run.step_number() - 2);
+    assert_eq!(saved, [lines[0].as_str(), "deliver A0>L0 p1b(9.1)"]);
+    assert_eq!(load(&save(&run).to_ron()).state(), run.state());
+}
