@@ -14,7 +14,7 @@ use rustc_hash::FxHashMap;
 use super::digits::Digits;
 use super::rows::LabelRows;
 use crate::engine::protocol::{Message, OnPreempted, ProcessId};
-use crate::engine::sim::{Envelope, Step, World, in_order_to_ask};
+use crate::engine::sim::{Action, Envelope, Step, World, in_order_to_ask};
 
 /// A message in flight. Identical copies count as one message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -122,16 +122,18 @@ impl MessageQueue {
     ) -> Self {
         let world = &step.after.world;
         let acted_on_message = step.action.envelope();
-        let just_sent: BTreeSet<_> = step.messages_put_in_flight().collect();
+        let was_in_flight = |envelope: &&Envelope| step.before.world.network().contains(envelope);
+        let resent: BTreeSet<_> = step.messages_put_in_flight().filter(was_in_flight).collect();
+        // Looking up every message in the network is slow, and only a machine that loses its memory
+        // can remove messages that the action doesn't name.
+        let erases_memory =
+            matches!(step.action, Action::Crash(_) | Action::Restart(_) | Action::Wipe(_));
         let mut next = self.clone();
         for (key, envelope) in &self.messages {
             let envelope = &**envelope;
-            // An action on one message, such as a delivery, can remove only that message, so there
-            // is no need to look up the other messages in the network. Any other action, such as a
-            // crash, may remove several messages.
-            let may_be_gone = acted_on_message.is_none_or(|message| message == envelope);
+            let may_be_gone = erases_memory || acted_on_message == Some(envelope);
             let is_gone = may_be_gone && !world.network().contains(envelope);
-            if is_gone || just_sent.contains(envelope) {
+            if is_gone || resent.contains(envelope) {
                 next.messages.remove(key);
             }
         }
