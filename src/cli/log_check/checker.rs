@@ -7,16 +7,16 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use super::acceptor::{AcceptorRecord, ChosenCommands};
+use super::acceptor::AcceptorRecord;
+use super::chosen::ChosenCommands;
 use super::cluster::ClusterConfig;
-use super::diagnostic::{
-    CheckResult, LogError, LogRule, NoteKind, sanitize_and_quote, sanitize_node_name,
-};
+use super::diagnostic::{CheckResult, LogError, NoteKind, sanitize_and_quote, sanitize_node_name};
 use super::event::{
     EventKind, LogBallot, LogCluster, LogEvent, LogLine, LogSlot, PValueEvent, SlotEvent,
 };
 use super::leader::QuorumCheck;
 use super::replica::ReplicaChecker;
+use super::rule::LogRule;
 
 struct Proposal {
     command: Arc<str>,

@@ -4,10 +4,9 @@
 use std::collections::BTreeMap;
 
 use super::acceptor::{AcceptorRecord, PromiseRecord, Vote};
-use super::diagnostic::{
-    CheckResult, LogError, LogRule, NoteKind, sanitize_and_quote, sanitize_node_name,
-};
+use super::diagnostic::{CheckResult, LogError, NoteKind, sanitize_and_quote, sanitize_node_name};
 use super::event::{EventKind, LogBallot, LogLine, LogSlot, PValueEvent, SlotEvent};
+use super::rule::LogRule;
 use crate::engine::protocol::Phase;
 
 /// The acceptors' records, and the number of acceptors that make a quorum in one phase.

@@ -22,6 +22,7 @@
 
 mod acceptor;
 mod checker;
+mod chosen;
 mod cluster;
 mod diagnostic;
 mod event;
@@ -29,19 +30,21 @@ mod export;
 mod leader;
 mod parse;
 mod replica;
+mod rule;
 
 use std::io::BufRead;
 
 use checker::Checker;
 pub use checker::LogSummary;
 use diagnostic::NoteKind;
-pub use diagnostic::{LogDiagnostic, LogError, LogRule};
+pub use diagnostic::{LogDiagnostic, LogError};
 use event::EventKind;
 pub use event::{
     LogBallot, LogCluster, LogEvent, LogPValue, LogPromise, LogSlot, PValueEvent, SlotEvent,
 };
 pub use export::{UnsupportedReconfiguration, export_log};
 use parse::LogReader;
+pub use rule::LogRule;
 
 /// Checks a log, and returns its event counts if no event breaks a rule.
 ///

@@ -3,11 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use super::acceptor::ChosenCommands;
-use super::diagnostic::{
-    CheckResult, LogError, LogRule, NoteKind, sanitize_and_quote, sanitize_node_name,
-};
+use super::chosen::ChosenCommands;
+use super::diagnostic::{CheckResult, LogError, NoteKind, sanitize_and_quote, sanitize_node_name};
 use super::event::{LogLine, LogSlot, SlotEvent};
+use super::rule::LogRule;
 
 /// Tracks the slot that each replica is to apply next.
 pub(super) struct ReplicaChecker {
