@@ -1,9 +1,18 @@
 //! Checks the acceptors' events in a student's event log.
 //!
-//! An acceptor *votes* when it accepts a p2a. It *promises* when it sends a p1b that adopts a
-//! ballot, and that promise *reports* the acceptor's earlier votes. For a decided slot, a promise
-//! may report the chosen command instead of a vote.
+//! An acceptor *votes* when it tells a leader that it has accepted a pvalue. It *promises* when it
+//! sends a p1b that adopts a ballot. In each slot, the promise's highest entry must be at or above
+//! the acceptor's highest vote. For a decided slot, it may list the chosen command instead.
+//!
+//! The highest entry in a slot is a *copy* if the acceptor has no vote there, or only lower ones.
+//! Servers copy entries from heartbeats and from the promises of others. A copy is never a vote,
+//! and doesn't raise the acceptor's ballot.
+//!
+//! A promise's *report* for a slot is its copy, or else the acceptor's highest vote below the
+//! promised ballot.
 
+use std::cmp::Reverse;
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -21,7 +30,28 @@ pub(super) struct Vote {
 pub(super) struct PromiseRecord {
     /// The lowest slot that the promise reports on. Lower slots may have been garbage-collected.
     pub(super) from_slot: LogSlot,
+    /// The promise's copies, in ascending order of slot.
+    copies: Vec<LogPValue>,
     pub(super) line: LogLine,
+}
+
+impl PromiseRecord {
+    pub(super) fn copy_in(&self, slot: LogSlot) -> Option<&LogPValue> {
+        find_slot(&self.copies, slot)
+    }
+
+    /// Merges a `later` promise of the same ballot into this one. The leader may have received
+    /// either one. So keep the promise that covers more slots, with only those copies that the
+    /// other promise matches or exceeds.
+    fn merge(&mut self, mut later: Self) {
+        if later.from_slot < self.from_slot {
+            std::mem::swap(self, &mut later);
+        }
+        let discarded = later;
+        self.copies.retain(|LogPValue(ballot, slot, _)| {
+            discarded.copy_in(*slot).is_some_and(|LogPValue(other, ..)| other >= ballot)
+        });
+    }
 }
 
 /// Everything that one acceptor has logged.
@@ -53,17 +83,9 @@ impl AcceptorRecord {
         self.votes.get(&slot).map_or(&[], Vec::as_slice)
     }
 
-    fn vote_in_ballot_and_slot(&self, ballot: LogBallot, slot: LogSlot) -> Option<&Vote> {
-        let votes = self.votes_in(slot);
-        let index = votes.binary_search_by_key(&ballot, |vote| vote.ballot).ok()?;
-        votes.get(index)
-    }
-
     /// Returns the acceptor's highest vote in `slot` at the time that it promised `ballot`.
     ///
-    /// This is the vote that the promise reported, unless the promise lists the slot under `chosen`
-    /// or starts at a later slot. The two agree because the promise was checked against `votes`
-    /// when it was logged, and the acceptor can't have voted below `ballot` since then.
+    /// The acceptor can't have voted below `ballot` since then, so the result never changes.
     pub(super) fn highest_vote_below_ballot(
         &self,
         ballot: LogBallot,
@@ -73,21 +95,35 @@ impl AcceptorRecord {
         votes[..votes.partition_point(|vote| vote.ballot < ballot)].last()
     }
 
+    pub(super) fn check_and_raise_ballot_for_promise(
+        &mut self,
+        ballot: LogBallot,
+        line: &LogLine,
+    ) -> CheckResult {
+        self.check_and_raise_ballot(ballot, LogRule::PromiseNotBelowBallot, "promises", line)
+    }
+
+    /// Checks and records a promise whose ballot and entries have already been checked.
     pub(super) fn check_and_record_promise(
         &mut self,
         promise: &LogPromise,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
-        let (ballot, from_slot) = (promise.ballot, promise.from_slot.unwrap_or(0));
-        self.check_and_raise_ballot(ballot, LogRule::PromiseNotBelowBallot, "promises", line)?;
-        self.check_reported_votes_were_cast(promise, chosen, line)?;
+        let entries = highest_entry_per_slot(promise);
         self.check_reported_decisions_are_chosen(promise, chosen, line)?;
-        self.check_highest_votes_are_reported(promise, chosen, line)?;
-        // If a ballot is promised twice, the leader may have received either promise. Keep the one
-        // that covers more slots.
-        if self.promise_for_ballot(ballot).is_none_or(|earlier| from_slot < earlier.from_slot) {
-            self.promises.insert(ballot, PromiseRecord { from_slot, line: line.clone() });
+        self.check_highest_votes_are_reported(promise, &entries, chosen, line)?;
+        let is_copy = |LogPValue(ballot, slot, _): &&LogPValue| {
+            self.votes_in(*slot).last().is_none_or(|highest| highest.ballot < *ballot)
+        };
+        let record = PromiseRecord {
+            from_slot: promise.from_slot.unwrap_or(0),
+            copies: entries.iter().filter(is_copy).cloned().collect(),
+            line: line.clone(),
+        };
+        match self.promises.entry(promise.ballot) {
+            Entry::Occupied(earlier) => earlier.into_mut().merge(record),
+            Entry::Vacant(entry) => _ = entry.insert(record),
         }
         Ok(())
     }
@@ -99,8 +135,15 @@ impl AcceptorRecord {
         line: &LogLine,
     ) -> Result<bool, LogError> {
         let PValueEvent { ballot, slot, .. } = *event;
-        self.check_and_raise_ballot(ballot, LogRule::VoteNotBelowBallot, "votes in", line)?;
-        if self.vote_in_ballot_and_slot(ballot, slot).is_some() {
+        let rule = LogRule::VoteNotBelowBallot;
+        self.check_and_raise_ballot(ballot, rule, "votes in", line).map_err(|error| {
+            let help = format!(
+                "if {} only copied this entry, and no leader counts it as a vote, don't log it",
+                self.name
+            );
+            error.with_note(NoteKind::Help, help)
+        })?;
+        if self.votes_in(slot).last().is_some_and(|highest| highest.ballot == ballot) {
             return Ok(false);
         }
         let vote = Vote { ballot, command: Arc::clone(&event.command), line: line.clone() };
@@ -137,37 +180,6 @@ impl AcceptorRecord {
         }
     }
 
-    fn check_reported_votes_were_cast(
-        &self,
-        promise: &LogPromise,
-        chosen: &ChosenCommands,
-        line: &LogLine,
-    ) -> CheckResult {
-        let is_own_vote = |LogPValue(ballot, slot, command): &LogPValue| {
-            let vote = self.vote_in_ballot_and_slot(*ballot, *slot);
-            vote.is_some_and(|vote| vote.command == *command)
-        };
-        let Some(index) = promise.accepted.iter().position(|pvalue| !is_own_vote(pvalue)) else {
-            return Ok(());
-        };
-        let LogPValue(ballot, slot, command) = &promise.accepted[index];
-        let (name, quoted) = (&self.name, sanitize_and_quote(command));
-        let message = format!(
-            "{name} reports a vote that it never cast: {quoted} for slot {slot} in ballot {ballot}"
-        );
-        let mut error = LogError::violation(LogRule::ReportsOnlyOwnVotes, message)
-            .with_offending_span(line.list_element_span("accepted", index));
-        if let Some(vote) = self.votes_in(*slot).last() {
-            let label = format!("its highest vote in slot {slot}");
-            error = error.with_evidence(vote.line.field_span("ballot"), label);
-        }
-        if chosen.get(*slot) == Some(command) {
-            error =
-                error.with_note(NoteKind::Help, self.advice_to_report_as_chosen(*slot, command));
-        }
-        Err(error)
-    }
-
     fn check_reported_decisions_are_chosen(
         &self,
         promise: &LogPromise,
@@ -187,30 +199,33 @@ impl AcceptorRecord {
         Err(chosen.add_evidence_to_error(*slot, error))
     }
 
-    /// Checks that `promise` reports the acceptor's highest vote in every slot that it covers.
+    /// Checks that `entries`, the highest entries of `promise`, are at or above the acceptor's
+    /// highest vote in every slot that the promise covers.
     ///
     /// The scan stops at the first omitted slot, so its time is linear in the size of the promise.
     fn check_highest_votes_are_reported(
         &self,
         promise: &LogPromise,
+        entries: &[LogPValue],
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
-        let reported: BTreeSet<_> =
-            promise.accepted.iter().map(|LogPValue(ballot, slot, _)| (*slot, *ballot)).collect();
         let reported_as_chosen: BTreeSet<_> = promise.chosen.iter().map(|(slot, _)| slot).collect();
         let omitted = self
             .votes
             .range(promise.from_slot.unwrap_or(0)..)
             .filter(|(slot, _)| !reported_as_chosen.contains(slot))
             .filter_map(|(slot, votes)| Some((*slot, votes.last()?)))
-            .find(|(slot, highest)| !reported.contains(&(*slot, highest.ballot)));
+            .find(|(slot, highest)| {
+                find_slot(entries, *slot)
+                    .is_none_or(|LogPValue(ballot, ..)| *ballot < highest.ballot)
+            });
         let Some((slot, vote)) = omitted else {
             return Ok(());
         };
         let (name, command) = (&self.name, sanitize_and_quote(&vote.command));
         // Name the ballot if the promise has an older vote, which may be for the same command.
-        let message = if reported.iter().any(|&(reported_slot, _)| reported_slot == slot) {
+        let message = if find_slot(entries, slot).is_some() {
             format!(
                 "{name} reports an older vote in slot {slot} instead of its vote for {command} in \
                  ballot {}",
@@ -229,19 +244,32 @@ impl AcceptorRecord {
                  promise, with the first slot that it covers"
             );
             error = error
-                .with_note(NoteKind::Help, self.advice_to_report_as_chosen(slot, command))
+                .with_note(NoteKind::Help, advice_to_report_as_chosen(slot, command, line))
                 .with_note(NoteKind::Help, advice_to_omit_slots);
         }
         Err(error)
     }
+}
 
-    /// Returns advice for a student whose servers overwrite their vote when they learn the
-    /// decision. That happens if a server keeps only one entry per slot.
-    fn advice_to_report_as_chosen(&self, slot: LogSlot, command: &str) -> String {
-        let (name, command) = (&self.name, sanitize_and_quote(command));
-        format!(
-            "if {name} has learned the decision for slot {slot} and reports that instead of a \
-             vote, which is safe, log the entry as \"chosen\": [[{slot}, {command}]]"
-        )
-    }
+/// Returns the entry of `accepted` with the highest ballot in each slot, in ascending order of slot.
+fn highest_entry_per_slot(promise: &LogPromise) -> Vec<LogPValue> {
+    let mut entries = promise.accepted.clone();
+    entries.sort_unstable_by_key(|LogPValue(ballot, slot, _)| (*slot, Reverse(*ballot)));
+    entries.dedup_by_key(|LogPValue(_, slot, _)| *slot);
+    entries
+}
+
+/// Returns the pvalue for `slot` among `pvalues`, which are in ascending order of slot.
+fn find_slot(pvalues: &[LogPValue], slot: LogSlot) -> Option<&LogPValue> {
+    pvalues.get(pvalues.binary_search_by_key(&slot, |LogPValue(_, slot, _)| *slot).ok()?)
+}
+
+/// Returns advice on the promise on `line`, for a student whose servers overwrite their vote when
+/// they learn the decision. That happens if a server keeps only one entry per slot.
+pub(super) fn advice_to_report_as_chosen(slot: LogSlot, command: &str, line: &LogLine) -> String {
+    let (name, command) = (sanitize_node_name(&line.node()), sanitize_and_quote(command));
+    format!(
+        "if {name} has learned the decision for slot {slot} and reports that instead of a vote, \
+         which is safe, log the entry as \"chosen\": [[{slot}, {command}]]"
+    )
 }

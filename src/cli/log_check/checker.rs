@@ -1,36 +1,27 @@
 //! Checks a student's event log one event at a time, against what the earlier events established.
 //!
-//! The rules that compare a proposal (a p2a) with other proposals and with votes are here. The
-//! other rules are in `acceptor`, `leader` and `replica`.
+//! The individual rules are in `acceptor`, `proposals`, `leader` and `replica`. `leader` begins with
+//! the proof that they imply agreement.
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::Arc;
 
-use super::acceptor::AcceptorRecord;
+use super::acceptor::{AcceptorRecord, advice_to_report_as_chosen};
 use super::chosen::ChosenCommands;
 use super::cluster::ClusterConfig;
-use super::diagnostic::{CheckResult, LogError, NoteKind, sanitize_and_quote, sanitize_node_name};
+use super::diagnostic::{CheckResult, LogError, NoteKind};
 use super::event::{
-    EventKind, LogBallot, LogCluster, LogEvent, LogLine, LogSlot, PValueEvent, SlotEvent,
+    EventKind, LogCluster, LogEvent, LogLine, LogPValue, LogPromise, LogSlot, PValueEvent,
+    SlotEvent,
 };
-use super::leader::QuorumCheck;
+use super::leader::{ProposalCheck, too_few_votes_error};
+use super::proposals::{Mention, Proposals};
 use super::replica::ReplicaChecker;
-use super::rule::LogRule;
-
-struct Proposal {
-    command: Arc<str>,
-    /// Number of distinct acceptors that voted for this proposal.
-    vote_count: usize,
-    line: LogLine,
-}
 
 pub(super) struct Checker {
     pub(super) cluster: ClusterConfig,
     acceptors: BTreeMap<String, AcceptorRecord>,
-    /// The leader of each ballot, with its first proposal in that ballot.
-    ballot_owners: BTreeMap<LogBallot, (String, LogLine)>,
-    proposals: BTreeMap<(LogSlot, LogBallot), Proposal>,
+    proposals: Proposals,
     chosen: ChosenCommands,
     replicas: ReplicaChecker,
     counts: LogSummary,
@@ -42,8 +33,7 @@ impl Checker {
         let cluster = ClusterConfig::new(cluster, line)?;
         Ok(Self {
             acceptors: nodes.iter().map(|node| (node.clone(), AcceptorRecord::new(node))).collect(),
-            ballot_owners: BTreeMap::new(),
-            proposals: BTreeMap::new(),
+            proposals: Proposals::default(),
             chosen: ChosenCommands::default(),
             replicas: ReplicaChecker::new(cluster.first_slot),
             counts: LogSummary::default(),
@@ -56,8 +46,7 @@ impl Checker {
             chosen_slots: self.chosen.len(),
             first_unchosen_slot: self
                 .proposals
-                .keys()
-                .map(|(slot, _)| *slot)
+                .slots()
                 .find(|slot| self.chosen.get(*slot).is_none()),
             ..self.counts
         }
@@ -71,21 +60,11 @@ impl Checker {
     ) -> CheckResult {
         self.counts.count_event(event);
         if let Some(slot) = event.slot() {
-            self.cluster.validate_slot(slot, line)?;
+            self.cluster.validate_slot(slot, || line.field_span("slot"))?;
         }
         match event {
             LogEvent::Cluster(_) => Err(self.cluster.duplicate_cluster_error(line)),
-            LogEvent::Promise(promise) => {
-                let node = &promise.node;
-                let Some(acceptor) = self.acceptors.get_mut(node) else {
-                    return Err(self.cluster.unknown_acceptor_error(
-                        node,
-                        EventKind::Promise,
-                        line,
-                    ));
-                };
-                acceptor.check_and_record_promise(promise, &self.chosen, line)
-            }
+            LogEvent::Promise(promise) => self.check_and_record_promise(promise, line),
             LogEvent::Propose(proposal) => self.check_and_record_proposal(proposal, line),
             LogEvent::Vote(vote) => self.check_and_record_vote(vote, line),
             LogEvent::Decide(decision) => self.check_decision(decision, line),
@@ -98,38 +77,53 @@ impl Checker {
         }
     }
 
-    fn check_and_record_proposal(&mut self, event: &PValueEvent, line: &LogLine) -> CheckResult {
-        let (ballot, slot) = (event.ballot, event.slot);
-        self.check_and_record_ballot_owner(&event.node, ballot, line)?;
-        if let Some(earlier) = self.proposals.get(&(slot, ballot)) {
-            return check_one_command_per_ballot(event, earlier, line);
+    fn check_and_record_promise(&mut self, promise: &LogPromise, line: &LogLine) -> CheckResult {
+        let node = &promise.node;
+        let Some(acceptor) = self.acceptors.get_mut(node) else {
+            return Err(self.cluster.unknown_acceptor_error(node, EventKind::Promise, line));
+        };
+        acceptor.check_and_raise_ballot_for_promise(promise.ballot, line)?;
+        // The entries are checked before the promise is recorded, so that a promise can't be part
+        // of the quorum that allows one of its own entries.
+        for (index, pvalue) in promise.accepted.iter().enumerate() {
+            self.check_and_record_entry(pvalue, index, line)?;
         }
-        let is_chosen = self.chosen.get(slot) == Some(&event.command);
-        self.quorum_check(self.cluster.phase1_quorum).check_proposal(event, is_chosen, line)?;
-        let proposal =
-            Proposal { command: Arc::clone(&event.command), vote_count: 0, line: line.clone() };
-        self.proposals.insert((slot, ballot), proposal);
-        Ok(())
+        let acceptor = self.acceptors.get_mut(node).expect("the acceptor was found above");
+        acceptor.check_and_record_promise(promise, &self.chosen, line)
     }
 
-    /// Checks that `node` is the only leader that proposes in `ballot`. The error names both
-    /// leaders, because either one may be at fault.
-    fn check_and_record_ballot_owner(
+    /// Checks `pvalue`, which is element `index` of the list `accepted` in a promise.
+    fn check_and_record_entry(
         &mut self,
-        node: &str,
-        ballot: LogBallot,
+        pvalue: &LogPValue,
+        index: usize,
         line: &LogLine,
     ) -> CheckResult {
-        let (leader, first) =
-            self.ballot_owners.entry(ballot).or_insert_with(|| (node.to_owned(), line.clone()));
-        if leader == node {
-            return Ok(());
+        let LogPValue(_, slot, command) = pvalue;
+        self.cluster.validate_slot(*slot, || line.list_element_span("accepted", index))?;
+        self.match_or_record_proposal(pvalue, Mention::Report(index), line).map_err(|error| {
+            if self.chosen.get(*slot) != Some(command) {
+                return error;
+            }
+            error.with_note(NoteKind::Help, advice_to_report_as_chosen(*slot, command, line))
+        })
+    }
+
+    fn check_and_record_proposal(&mut self, event: &PValueEvent, line: &LogLine) -> CheckResult {
+        self.proposals.check_and_record_ballot_owner(&event.node, event.ballot, line)?;
+        match self.proposals.get(event.slot, event.ballot) {
+            Some(earlier) if earlier.command == event.command => Ok(()),
+            Some(earlier) => Err(earlier.second_command_error(event, line)),
+            None => {
+                let pvalue = event.to_pvalue();
+                let check = self.proposal_check(&pvalue);
+                if !check.is_allowed() {
+                    return Err(check.explicit_proposal_error(&event.node, line));
+                }
+                self.proposals.insert(&pvalue, None, line);
+                Ok(())
+            }
         }
-        let (node, leader) = (sanitize_node_name(node), sanitize_node_name(leader));
-        let message = format!("{node} and {leader} both propose in ballot {ballot}");
-        Err(LogError::violation(LogRule::OneLeaderPerBallot, message)
-            .with_offending_span(line.field_span("ballot"))
-            .with_evidence(first.field_span("ballot"), format!("{leader} used it first")))
     }
 
     fn check_and_record_vote(&mut self, vote: &PValueEvent, line: &LogLine) -> CheckResult {
@@ -138,15 +132,35 @@ impl Checker {
             return Err(self.cluster.unknown_acceptor_error(node, EventKind::Vote, line));
         };
         let is_new = acceptor.check_and_record_vote(vote, line)?;
-        let proposal = match self.proposals.get_mut(&(vote.slot, vote.ballot)) {
-            Some(proposal) if proposal.command == vote.command => proposal,
-            other => return Err(unproposed_vote_error(vote, other.as_deref(), line)),
-        };
-        proposal.vote_count += usize::from(is_new);
-        if proposal.vote_count >= self.cluster.phase2_quorum {
+        self.match_or_record_proposal(&vote.to_pvalue(), Mention::Vote, line)?;
+        if is_new && self.proposals.add_vote(vote.slot, vote.ballot) >= self.cluster.phase2_quorum {
             self.chosen.insert_if_absent(vote.slot, &vote.command, line);
         }
         Ok(())
+    }
+
+    /// Checks that `pvalue` matches the proposal for its slot and ballot. If there is none yet,
+    /// checks and records `pvalue` as an implicit proposal.
+    fn match_or_record_proposal(
+        &mut self,
+        pvalue: &LogPValue,
+        mention: Mention,
+        line: &LogLine,
+    ) -> CheckResult {
+        let LogPValue(ballot, slot, command) = pvalue;
+        match self.proposals.get(*slot, *ballot) {
+            Some(proposal) if proposal.command == *command => Ok(()),
+            Some(other) => Err(mention.not_proposed_error(pvalue, Some(other), line)),
+            None => {
+                let check = self.proposal_check(pvalue);
+                if !check.is_allowed() {
+                    let error = mention.not_proposed_error(pvalue, None, line);
+                    return Err(check.add_evidence_to_error(error));
+                }
+                self.proposals.insert(pvalue, Some(mention), line);
+                Ok(())
+            }
+        }
     }
 
     fn check_decision(&self, decision: &SlotEvent, line: &LogLine) -> CheckResult {
@@ -154,56 +168,21 @@ impl Checker {
             return Ok(());
         }
         let error =
-            self.quorum_check(self.cluster.phase2_quorum).too_few_votes_error(decision, line);
+            too_few_votes_error(&self.acceptors, self.cluster.phase2_quorum, decision, line);
         Err(self.chosen.add_evidence_to_error(decision.slot, error))
     }
 
-    fn quorum_check(&self, quorum_size: usize) -> QuorumCheck<'_> {
-        QuorumCheck { acceptors: &self.acceptors, quorum_size }
-    }
-}
-
-fn check_one_command_per_ballot(
-    event: &PValueEvent,
-    earlier: &Proposal,
-    line: &LogLine,
-) -> CheckResult {
-    if earlier.command == event.command {
-        return Ok(());
-    }
-    let PValueEvent { ballot, slot, .. } = event;
-    let node = sanitize_node_name(&event.node);
-    let [first, second] =
-        [&earlier.command, &event.command].map(|command| sanitize_and_quote(command));
-    let message =
-        format!("{node} proposes both {first} and {second} for slot {slot} in ballot {ballot}");
-    Err(LogError::violation(LogRule::OneCommandPerBallot, message)
-        .with_offending_span(line.field_span("command"))
-        .with_evidence(earlier.line.field_span("command"), "its first proposal"))
-}
-
-/// Returns the error for a vote whose command was not proposed. `proposal` is the actual proposal
-/// for that ballot and slot, if there is one.
-fn unproposed_vote_error(
-    vote: &PValueEvent,
-    proposal: Option<&Proposal>,
-    line: &LogLine,
-) -> LogError {
-    let PValueEvent { ballot, slot, .. } = vote;
-    let (node, command) = (sanitize_node_name(&vote.node), sanitize_and_quote(&vote.command));
-    let message = format!(
-        "{node} votes for {command}, which was not proposed for slot {slot} in ballot {ballot}"
-    );
-    let error = LogError::violation(LogRule::VoteWasProposed, message)
-        .with_offending_span(line.field_span("command"));
-    match proposal {
-        Some(Proposal { line, .. }) => {
-            error.with_evidence(line.field_span("command"), "the proposal")
+    fn proposal_check<'a>(&'a self, pvalue: &'a LogPValue) -> ProposalCheck<'a> {
+        let LogPValue(ballot, slot, command) = pvalue;
+        ProposalCheck {
+            acceptors: &self.acceptors,
+            quorum_size: self.cluster.phase1_quorum,
+            ballot: *ballot,
+            slot: *slot,
+            command,
+            is_chosen: self.chosen.get(*slot) == Some(command),
+            highest_proposed_ballot: self.proposals.highest_ballot(*slot, command),
         }
-        None => error.with_note(
-            NoteKind::Help,
-            "log `propose` before sending the p2a, and log `vote` only for a p2a that is accepted",
-        ),
     }
 }
 

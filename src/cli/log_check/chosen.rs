@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::diagnostic::{LogError, NoteKind, sanitize_and_quote};
-use super::event::{LogLine, LogSlot, NOOP};
+use super::event::{LogLine, LogSlot, is_noop};
 
 /// The command that is chosen for each slot. The rules for acceptors and leaders ensure that a slot
 /// has at most one.
@@ -48,7 +48,7 @@ impl ChosenCommands {
             return;
         }
         self.by_slot.insert(slot, (Arc::clone(command), vote_line.clone()));
-        if &**command == NOOP {
+        if is_noop(command) {
             self.mark_skippable(slot);
             return;
         }
@@ -61,13 +61,13 @@ impl ChosenCommands {
     }
 
     /// Adds evidence to `error`, showing which command is chosen for `slot`. If no command is
-    /// chosen, adds a note that says so.
+    /// chosen, adds a note that says so, and help in case a vote is missing from the log.
     pub(super) fn add_evidence_to_error(&self, slot: LogSlot, error: LogError) -> LogError {
         let Some((command, vote_line)) = self.by_slot.get(&slot) else {
-            return error.with_note(
-                NoteKind::Note,
-                format!("no command has a quorum of votes for slot {slot} yet"),
-            );
+            let note = format!("no command has a quorum of votes for slot {slot} yet");
+            let help = "if an acceptor acknowledged the entry without a p2b, such as in a reply to \
+                        a heartbeat, log that as a `vote`";
+            return error.with_note(NoteKind::Note, note).with_note(NoteKind::Help, help);
         };
         let command = sanitize_and_quote(command);
         let label = format!("this vote completed the quorum for {command} in slot {slot}");

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 
 use super::diagnostic::{CheckResult, LogError, NoteKind, sanitize_and_quote, sanitize_node_name};
-use super::event::{EventKind, LogCluster, LogLine, LogSlot};
+use super::event::{EventKind, LogCluster, LogLine, LogSlot, Span};
 
 pub(super) struct ClusterConfig {
     pub(super) first_slot: LogSlot,
@@ -26,7 +26,13 @@ impl ClusterConfig {
         Ok(Self { first_slot: cluster.first_slot.unwrap_or(1), phase1_quorum, phase2_quorum, line })
     }
 
-    pub(super) fn validate_slot(&self, slot: LogSlot, line: &LogLine) -> CheckResult {
+    /// Checks that `slot` is in range. `find_span` parses a whole line, so it is called only for
+    /// an error.
+    pub(super) fn validate_slot<'a>(
+        &self,
+        slot: LogSlot,
+        find_span: impl FnOnce() -> Span<'a>,
+    ) -> CheckResult {
         let error = if slot < self.first_slot {
             let message = format!("slot {slot} is below the first slot, {}", self.first_slot);
             let help = r#"if your slots start at 0, add "first_slot": 0 to the `cluster` event"#;
@@ -36,9 +42,7 @@ impl ClusterConfig {
         } else {
             return Ok(());
         };
-        Err(error
-            .with_offending_span(line.field_span("slot"))
-            .with_example_event(EventKind::Cluster))
+        Err(error.with_offending_span(find_span()).with_example_event(EventKind::Cluster))
     }
 
     /// Returns the error for a promise or vote from `node`, which is not an acceptor.

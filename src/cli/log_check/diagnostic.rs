@@ -196,15 +196,20 @@ impl LogError {
     ) -> Self {
         let lesson = format!("paxoscope lesson {}", rule.lesson_id());
         let diagnostic = LogDiagnostic::new(message.as_ref(), lesson);
-        let error = Self::Violation(rule, Box::new(diagnostic))
+        let mut error = Self::Violation(rule, Box::new(diagnostic))
             .with_note(NoteKind::Rule, rule.statement())
             .with_note(NoteKind::UsualCauses, causes);
-        if !rule.assumes_promise_covers_every_slot() {
-            return error;
+        if rule.assumes_promise_covers_every_slot() {
+            let note = "a promise covers every slot, as in PMMC; if your program runs phase 1 for \
+                        each slot, write one log per slot, with that slot as `first_slot`";
+            error = error.with_note(NoteKind::Note, note);
         }
-        let assumption = "a promise covers every slot, as in PMMC; if your program runs phase 1 \
-                          for each slot, write one log per slot, with that slot as `first_slot`";
-        error.with_note(NoteKind::Note, assumption)
+        if rule.assumes_one_run() {
+            let note = "the log must hold one run; a search test, as in DSLabs, mixes many runs \
+                        and can break this rule";
+            error = error.with_note(NoteKind::Note, note);
+        }
+        error
     }
 
     pub(super) fn unusable_log(message: impl AsRef<str>) -> Self {
@@ -219,8 +224,9 @@ impl LogError {
     /// Quotes the earlier line that contains `span`, and labels the span. Does nothing if that line
     /// is already quoted, or if the diagnostic already quotes [`MAX_EVIDENCE_LINES`] earlier lines.
     pub(super) fn with_evidence(self, span: Span<'_>, label: impl AsRef<str>) -> Self {
-        self.map_diagnostic(|LogDiagnostic { evidence, .. }| {
-            let is_quoted = evidence.iter().any(|excerpt| excerpt.line_number == span.line.number);
+        self.map_diagnostic(|LogDiagnostic { evidence, offending, .. }| {
+            let mut excerpts = evidence.iter().chain(offending.as_ref());
+            let is_quoted = excerpts.any(|excerpt| excerpt.line_number == span.line.number);
             if !is_quoted && evidence.len() < MAX_EVIDENCE_LINES {
                 evidence.push(Excerpt::new(span, Some(label.as_ref())));
                 evidence.sort_by_key(|excerpt| excerpt.line_number);

@@ -62,7 +62,7 @@ pub enum LogEvent {
     Promise(LogPromise),
     /// A leader sends a p2a.
     Propose(PValueEvent),
-    /// An acceptor sends a p2b that accepts the pvalue.
+    /// An acceptor tells a leader that it has accepted the pvalue, usually in a p2b.
     Vote(PValueEvent),
     /// A leader concludes that `command` is chosen for `slot`.
     Decide(SlotEvent),
@@ -74,8 +74,9 @@ pub enum LogEvent {
 
 /// The fields of a `promise` event.
 ///
-/// `accepted` reports the acceptor's votes. If the acceptor knows that a slot is decided, it may
-/// list the command under `chosen` instead.
+/// `accepted` lists the pvalues in the p1b: the acceptor's votes, and any entries that it has
+/// copied from other servers. If the acceptor knows that a slot is decided, it may list the command
+/// under `chosen` instead.
 ///
 /// An acceptor that has discarded old slots sets `from_slot`. The promise reports no votes for
 /// lower slots. In those slots, it counts toward a quorum only if the proposed command is already
@@ -114,6 +115,12 @@ pub struct SlotEvent {
     pub command: Arc<str>,
 }
 
+impl PValueEvent {
+    pub(super) fn to_pvalue(&self) -> LogPValue {
+        LogPValue(self.ballot, self.slot, Arc::clone(&self.command))
+    }
+}
+
 impl LogEvent {
     /// Returns the event's slot, or `None` for `cluster` and `promise`.
     pub fn slot(&self) -> Option<LogSlot> {
@@ -133,8 +140,11 @@ impl fmt::Display for LogEvent {
     }
 }
 
-/// The no-op. Unlike other commands, a replica may skip it, or apply it in several slots.
-pub(super) const NOOP: &str = "noop";
+/// Returns `true` if `command` is the no-op. Unlike other commands, a replica may skip it, or apply
+/// it in several slots.
+pub(super) fn is_noop(command: &str) -> bool {
+    command.eq_ignore_ascii_case("noop")
+}
 
 impl EventKind {
     /// Returns a valid line of this kind.
@@ -195,6 +205,11 @@ impl LogLine {
             .into_iter()
             .find(|(key, _)| key == name)
             .map_or(self.full_span(), |(_, value)| value)
+    }
+
+    /// Returns the name in the field `node`. It is empty for a `cluster` event.
+    pub(super) fn node(&self) -> String {
+        self.field_span("node").parse_json().unwrap_or_default()
     }
 
     /// Returns element `index` of the list in field `name`, or the whole list if it is too short.

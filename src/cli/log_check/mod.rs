@@ -29,6 +29,7 @@ mod event;
 mod export;
 mod leader;
 mod parse;
+mod proposals;
 mod replica;
 mod rule;
 

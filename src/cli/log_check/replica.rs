@@ -133,10 +133,15 @@ fn check_not_duplicate(apply: &SlotEvent, chosen: &ChosenCommands, line: &LogLin
     let (name, command) = (sanitize_node_name(node), sanitize_and_quote(command));
     let message =
         format!("{name} applies {command} in slot {slot}, but it is also chosen for slot {lowest}");
-    let help = "if these are two different requests, include the client and a sequence number \
+    let help_if_distinct = "if these are two different requests, include the client and a sequence number \
                 in each command";
+    let help_if_skipped = format!(
+        "if {name} skipped this duplicate, as `AMOApplication.execute` does, don't log `apply` \
+         for it"
+    );
     let error = LogError::violation(LogRule::ApplyOnce, message)
         .with_offending_span(line.field_span("command"))
-        .with_note(NoteKind::Help, help);
+        .with_note(NoteKind::Help, help_if_distinct)
+        .with_note(NoteKind::Help, help_if_skipped);
     Err(chosen.add_evidence_to_error(lowest, error))
 }

@@ -6,7 +6,7 @@
 #[allow(missing_docs)]
 pub enum LogRule {
     PromiseNotBelowBallot,
-    ReportsOnlyOwnVotes,
+    ReportWasProposed,
     ReportedAsChosenIsChosen,
     ReportsHighestVotes,
     VoteNotBelowBallot,
@@ -30,8 +30,9 @@ impl LogRule {
             Self::PromiseNotBelowBallot => {
                 "an acceptor's ballot never decreases (PMMC invariant A1)"
             }
-            Self::ReportsOnlyOwnVotes => {
-                "a promise reports only the acceptor's own votes (PMMC figure 4)"
+            Self::ReportWasProposed => {
+                "a promise reports only pvalues that a leader proposed, or was allowed to propose \
+                 (needed for PMMC invariant C2)"
             }
             Self::ReportedAsChosenIsChosen => {
                 "a promise reports a command as chosen only if a quorum has voted for it in one \
@@ -90,9 +91,7 @@ impl LogRule {
                 "comparing ballots incorrectly, not raising the ballot on a vote, or forgetting \
                  the ballot in a restart"
             }
-            Self::ReportsOnlyOwnVotes => {
-                "storing a p2a that was rejected, or changing the ballot of a stored pvalue"
-            }
+            Self::ReportWasProposed => "changing the ballot or the command of a stored pvalue",
             Self::ReportedAsChosenIsChosen | Self::ApplyChosen => {
                 "treating an accepted entry as chosen, or marking a slot as chosen without \
                  replacing the entry from an older ballot"
@@ -151,11 +150,24 @@ impl LogRule {
         )
     }
 
+    /// Returns `true` if a correct implementation is likely to break the rule first when its log
+    /// mixes several runs.
+    pub(super) const fn assumes_one_run(self) -> bool {
+        matches!(
+            self,
+            Self::PromiseNotBelowBallot
+                | Self::VoteNotBelowBallot
+                | Self::ReportsHighestVotes
+                | Self::OneCommandPerBallot
+                | Self::ApplyInOrder
+        )
+    }
+
     /// Returns the id of the built-in lesson that explains the rule.
     pub const fn lesson_id(self) -> &'static str {
         match self {
             Self::PromiseNotBelowBallot | Self::ReportsHighestVotes => "stable-storage",
-            Self::ReportsOnlyOwnVotes | Self::VoteNotBelowBallot | Self::VoteWasProposed => {
+            Self::ReportWasProposed | Self::VoteNotBelowBallot | Self::VoteWasProposed => {
                 "acceptors"
             }
             Self::OneLeaderPerBallot | Self::QuorumOfPromises => "leader-election",

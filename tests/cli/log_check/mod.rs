@@ -1,6 +1,8 @@
 //! Tests of `check-log`, which checks the JSON event log of any Paxos implementation.
 
+mod agreement;
 mod command_line;
+mod copies;
 mod documents;
 mod rules;
 mod simulated_runs;

@@ -60,7 +60,7 @@ fn vote_below_the_promise_fails() {
 
 #[test]
 fn vote_must_match_a_proposal() {
-    for (ballot, slot, command) in [([0, 1], 1, "A"), ([0, 1], 2, "B"), ([0, 2], 1, "B")] {
+    for (ballot, slot, command) in [([0, 1], 1, "A"), ([0, 1], 1, "b"), ([0, 2], 1, "B")] {
         split_vote().vote("A1", ballot, slot, command).assert_breaks(LogRule::VoteWasProposed);
     }
 }
@@ -72,11 +72,11 @@ fn error_for_a_vote_that_keeps_an_earlier_command_names_that_cause() {
 }
 
 #[test]
-fn promise_reports_only_its_own_votes() {
-    for foreign in [([0, 1], 1, "B"), ([0, 0], 1, "B"), ([0, 0], 2, "A")] {
+fn promise_reports_only_proposed_pvalues() {
+    for unproposed in [([0, 1], 1, "A"), ([0, 0], 1, "B"), ([0, 2], 2, "A")] {
         split_vote()
-            .promise("A0", [1, 0], &[([0, 0], 1, "A"), foreign])
-            .assert_breaks(LogRule::ReportsOnlyOwnVotes);
+            .promise("A0", [1, 0], &[([0, 0], 1, "A"), unproposed])
+            .assert_breaks(LogRule::ReportWasProposed);
     }
 }
 
@@ -114,9 +114,9 @@ fn command_reported_as_chosen_must_be_chosen() {
 }
 
 #[test]
-fn learned_entry_that_is_logged_as_a_vote_or_left_out_gets_advice() {
+fn learned_entry_that_is_logged_with_a_wrong_ballot_or_left_out_gets_advice() {
     let cases = [
-        (&[([0, 1], 1, "B")][..], LogRule::ReportsOnlyOwnVotes),
+        (&[([0, 0], 1, "B")][..], LogRule::ReportWasProposed),
         (&[], LogRule::ReportsHighestVotes),
     ];
     for (accepted, rule) in cases {
@@ -184,13 +184,13 @@ fn any_quorum_of_promises_can_justify_a_proposal() {
 
 #[test]
 fn chosen_command_may_be_proposed_regardless_of_the_promises() {
-    let log = split_vote_reported()
-        .promise("A0", [2, 1], &[([0, 0], 1, "A")])
-        .promise("A2", [2, 1], &[])
-        .propose("L1", [2, 1], 1, "A")
-        .vote("A0", [2, 1], 1, "A");
-    log.clone().propose("L0", [1, 0], 1, "A").assert_breaks(LogRule::HighestReportedCommand);
-    log.vote("A2", [2, 1], 1, "A").propose("L0", [1, 0], 1, "A").assert_passes();
+    let log = Log::new().elect().propose("L0", [0, 0], 1, "A").vote("A0", [0, 0], 1, "A");
+    let log = log.promise("A0", [2, 0], &[([0, 0], 1, "A")]);
+    let truncated =
+        json!({"event": "promise", "node": "A1", "ballot": [2, 0], "accepted": [], "from_slot": 2});
+    let log = log.line(truncated);
+    log.clone().propose("L1", [2, 0], 1, "A").assert_breaks(LogRule::PromisesCoverSlot);
+    log.vote("A2", [0, 0], 1, "A").propose("L1", [2, 0], 1, "A").assert_passes();
 }
 
 #[test]
@@ -265,6 +265,12 @@ fn replica_skips_exactly_the_noops_and_duplicates() {
     log.clone().apply(3, "A").assert_breaks(LogRule::ApplyOnce);
     log.clone().apply(6, "C").assert_breaks(LogRule::ApplyInOrder);
     log.apply(5, "B").apply(6, "C").apply(8, "D").assert_breaks(LogRule::ApplyInOrder);
+}
+
+#[test]
+fn noop_may_be_written_in_any_letter_case() {
+    let log = Log::new().elect().choose(1, "NOOP").choose(2, "NOOP").choose(3, "NoOp");
+    log.choose(4, "A").apply(1, "NOOP").apply(2, "NOOP").apply(4, "A").assert_passes();
 }
 
 #[test]
@@ -357,6 +363,17 @@ fn program_with_a_promise_per_slot_is_told_to_write_a_log_per_slot() {
     }
     let cluster = json!({"event": "cluster", "acceptors": ["A0", "A1", "A2"], "first_slot": 2});
     Log::with_cluster(&cluster.to_string()).elect().choose(2, "B").apply(2, "B").assert_passes();
+}
+
+#[test]
+fn error_that_a_faulty_log_can_also_cause_names_that_cause() {
+    let log = Log::new().elect().choose(1, "A").choose(2, "A").apply(1, "A");
+    let text = log.clone().apply(2, "A").assert_breaks(LogRule::ApplyOnce);
+    assert!(text.contains("if R0 skipped this duplicate"), "{text}");
+    let text = log.apply(1, "A").assert_breaks(LogRule::ApplyInOrder);
+    assert!(text.contains("the log must hold one run"), "{text}");
+    let text = split_vote().vote("A2", [0, 0], 1, "A").assert_breaks(LogRule::VoteNotBelowBallot);
+    assert!(text.contains("if A2 only copied this entry"), "{text}");
 }
 
 #[test]

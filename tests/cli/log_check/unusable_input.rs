@@ -40,6 +40,10 @@ fn malformed_event_is_rejected() {
         (r#"{"event": "resume", "node": "R0", "slot": -1}"#, "`slot` must be a non-negative"),
         (r#"{"event": "resume", "node": "R0", "slot": 0}"#, r#"add "first_slot": 0"#),
         (r#"{"event": "resume", "node": "R0", "slot": 18446744073709551615}"#, "too large"),
+        (
+            r#"{"event": "promise", "node": "A2", "ballot": [1, 0], "accepted": [[[0, 0], 0, "A"]]}"#,
+            "slot 0 is below the first slot",
+        ),
         (r#"{"event": "vote", "ballot": "1.0"}"#, "`ballot` must be a pair of integers"),
         (r#"{"event": "vote", "ballot": [1, 0, 0]}"#, "`ballot` must be a pair of integers"),
         (r#"{"event": "promise", "accepted": null}"#, "`accepted` must be a list"),
