@@ -63,3 +63,24 @@ fn file_in_windows_1252_is_refused_at_its_first_accent() {
     assert!(output.err.contains("file:1:39: this is not UTF-8 text; save the file as UTF-8"));
     assert_eq!(output.code, Some(2));
 }
+
+fn line_mode_output(lines: &[u8]) -> String {
+    with_stdin(tempdir().unwrap().path(), &["--plain", "sandbox"], lines).out
+}
+
+#[test]
+fn line_mode_ignores_a_byte_order_mark() {
+    let marked = line_mode_output("\u{feff}space\r\ncrash A1\r\n".as_bytes());
+    assert_eq!(marked, line_mode_output(b"space\ncrash A1\n"));
+}
+
+#[test]
+fn line_mode_refuses_a_line_in_windows_1252_and_goes_on() {
+    // The line is typed on the main screen, in the command line, in the FAQ's search and in a menu.
+    for opener in ["", ":\n", "/\n", "!\n"] {
+        let lines = format!("{opener}put k café\nput k café\nesc\nelect L0\n");
+        let output = line_mode_output(&windows_1252(&lines));
+        assert_eq!(output.matches("it is not UTF-8 text").count(), 2, "{output}");
+        assert!(!output.contains("caf") && output.contains("L0 starts an election"), "{output}");
+    }
+}

@@ -205,14 +205,6 @@ fn wide_characters_are_not_padded() {
 }
 
 #[test]
-fn invalid_utf8_does_not_end_the_session() {
-    let dir = tempfile::tempdir().unwrap();
-    let result = with_stdin(dir.path(), &["--plain", "sandbox"], b"caf\xe9\nelect L0\n");
-    assert_eq!((result.code, result.err.as_str()), (Some(0), ""));
-    assert_in_order(&result.out, &["L0 starts an election"]);
-}
-
-#[test]
 fn model_checker_takes_one_question_after_another() {
     let lines = "reach A0 0.0 A, A1 0.0 B\nreach A3 0.0 A\nesc\nreach A0 0.0 A\n";
     assert_in_order(
