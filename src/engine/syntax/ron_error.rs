@@ -146,6 +146,24 @@ fn describe_unknown_field(
     }
 }
 
+/// Returns the position and the message for `error` if the parser stopped at a space that RON
+/// doesn't accept between values. Text that is copied from a web page is often indented with these.
+pub(super) fn describe_unusual_space(
+    text: &str,
+    error: &SpannedError,
+) -> Option<(TextPosition, String)> {
+    let is_in_string = matches!(error.code, Error::InvalidEscape(_) | Error::ExpectedStringEnd);
+    let offset = text_read_before(text, error).len();
+    let next = text[offset..].chars().next()?;
+    if is_in_string || next.is_ascii() || !next.is_whitespace() {
+        return None;
+    }
+    let name = if next == '\u{a0}' { "no-break space" } else { "unusual space" };
+    let message =
+        format!("{name} {}; replace each one with an ordinary space", next.escape_unicode());
+    Some((TextPosition::from_byte_offset(text, offset), message))
+}
+
 /// Returns the position and the message for `error` if a quotation mark or a backslash caused it.
 /// Returns `None` for any other error.
 pub(super) fn describe_mistake_in_string(

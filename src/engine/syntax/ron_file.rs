@@ -7,6 +7,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::error::{FileError, TextPosition, escape_unprintable, is_unprintable, strip_bom};
 use super::ron_error::{
     StructHints, advice_on_predicate_arguments, describe_error, describe_mistake_in_string,
+    describe_unusual_space,
 };
 
 /// Returns the RON dialect of all Paxoscope files, in which `Some(x)` may be written as `x`, and
@@ -41,7 +42,9 @@ pub(crate) fn parse_ron_with_hints<T: DeserializeOwned>(
     }
     ron_options().from_str(text).map_err(|error| {
         let advice = advice_on_predicate_arguments(text, &error).unwrap_or_default();
-        let (position, message) = describe_mistake_in_string(text, &error).unwrap_or_else(|| {
+        let mistake = describe_unusual_space(text, &error)
+            .or_else(|| describe_mistake_in_string(text, &error));
+        let (position, message) = mistake.unwrap_or_else(|| {
             let (position, message) = describe_error(text, error, hints);
             (position, message + &advice)
         });

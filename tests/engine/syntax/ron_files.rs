@@ -86,3 +86,20 @@ fn truncated_files_are_rejected_without_panicking() {
         assert!(error.format_with_excerpt(truncated).starts_with("test.ron:"));
     }
 }
+
+#[test]
+fn unusual_space_is_named_wherever_it_breaks_a_lesson() {
+    // Spaces stand between all the tokens, and in no string.
+    let lesson = r##" Lesson ( format : 1 , id : "x" , title : r#"X"# , cluster : ( acceptors : 3 ) ,
+ pages : [ Page ( title : "T" , panels : [ sequence ] , kind : Task (
+ goal : Accepted ( "A0" , "0.0" , 1 , _ ) , solution : [ "wait" , "wait" ] ) ) , ] ) "##;
+    Lesson::parse("", lesson).unwrap();
+    for (space, name) in [("\u{a0}", r"no-break space \u{a0}"), ("\u{3000}", r"space \u{3000}")] {
+        for (offset, _) in lesson.match_indices(' ') {
+            let text = [&lesson[..offset], space, &lesson[offset + 1..]].concat();
+            let error = Lesson::parse("", &text).unwrap_err();
+            assert!(error.message.contains(name), "{}", error.format_with_excerpt(&text));
+            assert_eq!(error.position, Some(TextPosition::from_byte_offset(&text, offset)));
+        }
+    }
+}
