@@ -163,3 +163,23 @@ fn saved_run_is_listed_however_its_file_is_formatted() {
         assert!(output.out.contains(listed_as), "{}", output.out);
     }
 }
+
+#[test]
+fn lesson_in_the_data_directory_is_listed_whatever_the_case_of_its_extension() {
+    let dir = tempdir().unwrap();
+    let lessons = dir.path().join(".data/paxoscope/lessons");
+    fs::create_dir_all(&lessons).unwrap();
+    fs::write(lessons.join("WEEK5.RON"), LESSON).unwrap();
+    let list = paxoscope(dir.path(), &["lesson"]).out;
+    assert!(list.contains("My lesson"), "{list}");
+}
+
+#[test]
+fn run_is_saved_under_its_name_whatever_the_case_of_its_extension() {
+    let dir = tempdir().unwrap();
+    let output = run_plain(dir.path(), &["sandbox"], "S\nMine.RON\n").out;
+    assert!(output.contains("Mine.RON.\n") && dir.path().join("Mine.RON").exists(), "{output}");
+    // An empty name stands for the file that the run was opened from.
+    let output = run_plain(dir.path(), &["sandbox", "Mine.RON"], "S\nenter\n").out;
+    assert!(output.contains("Mine.RON") && output.contains("Replace"), "{output}");
+}

@@ -14,6 +14,8 @@ use etcetera::BaseStrategy;
 use etcetera::base_strategy::choose_native_strategy;
 use itertools::Itertools;
 
+use crate::cli::file_io::lowercase_extension;
+
 pub(super) const RUNS_DIR: &str = "runs";
 pub(super) const PROGRESS_DIR: &str = "progress";
 const LESSONS_DIR: &str = "lessons";
@@ -45,7 +47,7 @@ pub(crate) fn ron_files_in(dir: &Path) -> Vec<PathBuf> {
     entries
         .flatten()
         .map(|entry| entry.path())
-        .filter(|path| path.extension().is_some_and(|extension| extension == "ron"))
+        .filter(|path| lowercase_extension(path).is_some_and(|extension| extension == "ron"))
         // Reading a named pipe could block forever.
         .filter(|path| path.is_file())
         .sorted()

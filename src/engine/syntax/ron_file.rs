@@ -52,6 +52,11 @@ pub(crate) fn parse_ron_with_hints<T: DeserializeOwned>(
     })
 }
 
+/// Returns `true` if the file name `name` ends in `.ron`, in any letter case.
+pub(crate) fn has_ron_extension(name: &str) -> bool {
+    name.rsplit_once('.').is_some_and(|(_, extension)| extension.eq_ignore_ascii_case("ron"))
+}
+
 /// Returns the name of the top-level struct in `text`, such as `Lesson`, if it has one.
 pub(crate) fn root_struct_name(text: &str) -> Option<&str> {
     // A new deserializer has already skipped the leading comments.

@@ -166,6 +166,8 @@ impl Worker {
             return Vec::new();
         };
         let mut files = ron_files_in(&dir.join(subdir));
+        // Keep only the names that `Self::path` can return, so that every listed run opens.
+        files.retain(|path| *path == path.with_extension("ron"));
         files.retain(|path| {
             let stamp = read_file_stamp(path);
             self.seen_stamps.insert(path.clone(), stamp) != Some(stamp)

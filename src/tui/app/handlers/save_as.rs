@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
-use crate::engine::syntax::Scenario;
+use crate::engine::syntax::{Scenario, has_ron_extension};
 use crate::tui::app::effect::{Effect, FollowUp, UpdateResult};
 use crate::tui::app::workspace::Workspace;
 
 /// Returns the effect that writes the run to the file `name.ron`, with `name` as its title.
 pub(crate) fn request_write(workspace: &Workspace, name: &str, may_replace: bool) -> UpdateResult {
-    let path = format!("{}.ron", name.strip_suffix(".ron").unwrap_or(name));
+    let path = if has_ron_extension(name) { name.to_owned() } else { format!("{name}.ron") };
     let scenario = Scenario { title: title_for_file(&path), ..workspace.session()?.to_scenario() };
     Ok(FollowUp::Effect(Effect::WriteFile { path, contents: scenario.to_ron(), may_replace }))
 }

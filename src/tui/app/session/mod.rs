@@ -16,7 +16,7 @@ use super::input::{AppCommand, InputError, Move};
 use super::library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveFileKey};
 use crate::engine::protocol::{Cluster, OnDuplicateRequest, ProtocolOptions};
 use crate::engine::sim::{Action, ActionKind, Envelope, Setup, SetupError};
-use crate::engine::syntax::{FieldError, FileError, Scenario};
+use crate::engine::syntax::{FieldError, FileError, Scenario, has_ron_extension};
 use crate::engine::timeline::{RunTree, run_from_scenario_until_error, scenario_from_run};
 use crate::engine::wording::join_with_and;
 use crate::lesson::format::Lesson;
@@ -145,7 +145,7 @@ impl Session {
         // If an action failed, saving would lose the actions that weren't loaded. If the file has a
         // timetable, saving would replace those few lines with hundreds of steps.
         let is_writable =
-            error.is_none() && scenario.timetable.is_empty() && file.strip_suffix(".ron").is_some();
+            error.is_none() && scenario.timetable.is_empty() && has_ron_extension(file);
         play.set_opened_from(is_writable.then_some(file));
         Ok((Self::loaded_from(&scenario, play), error))
     }
