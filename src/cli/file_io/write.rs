@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 use std::{fs, io};
 
-use tempfile::{Builder, NamedTempFile, PersistError};
+use tempfile::{Builder, NamedTempFile, PathPersistError, TempPath};
 
 use super::path::{canonical_path, file_error, is_stdio, lowercase_extension, parent_dir};
 use super::read::read_text;
@@ -41,7 +41,7 @@ pub(crate) fn write_atomically(
     match if_exists {
         IfExists::Fail => persist_as_new_file(temp_file, &target)?,
         IfExists::Replace => {
-            inherit_permissions(temp_file.as_file(), &target)?;
+            inherit_permissions(&temp_file, &target)?;
             temp_file.persist(&target)?;
         }
     }
@@ -49,21 +49,21 @@ pub(crate) fn write_atomically(
 }
 
 /// Renames `temp_file` to `target`, and fails if `target` exists.
-fn persist_as_new_file(temp_file: NamedTempFile, target: &Path) -> io::Result<()> {
-    let Err(PersistError { error, file }) = temp_file.persist_noclobber(target) else {
+fn persist_as_new_file(temp_file: TempPath, target: &Path) -> io::Result<()> {
+    let Err(PathPersistError { error, path }) = temp_file.persist_noclobber(target) else {
         return Ok(());
     };
     // `persist_noclobber` needs a special kind of rename or a hard link, and a file system such as
     // exFAT may have neither. Linux reports the lack of hard links as `EPERM`.
     if is_unsupported(&error) || has_unix_code(&error, &[libc::EPERM]) {
-        return reserve_name_and_persist(file, target);
+        return reserve_name_and_persist(path, target);
     }
     Err(error)
 }
 
 /// Creates an empty file at `target`, which fails if `target` exists. Then replaces that file with
 /// `temp_file`. A crash between the two steps leaves the empty file behind.
-fn reserve_name_and_persist(temp_file: NamedTempFile, target: &Path) -> io::Result<()> {
+fn reserve_name_and_persist(temp_file: TempPath, target: &Path) -> io::Result<()> {
     File::create_new(target)?;
     if let Err(failure) = temp_file.persist(target) {
         let _ = fs::remove_file(target);
@@ -74,8 +74,12 @@ fn reserve_name_and_persist(temp_file: NamedTempFile, target: &Path) -> io::Resu
 
 /// Returns `true` if a sync or a rename failed because the file system doesn't support it.
 fn is_unsupported(error: &io::Error) -> bool {
-    // `ENOTSUP` equals `EOPNOTSUPP` on Linux, but not on macOS.
-    has_unix_code(error, &[libc::ENOTSUP, libc::EOPNOTSUPP, libc::ENOSYS, libc::EINVAL])
+    // `ENOTSUP` equals `EOPNOTSUPP` on Linux, but not on macOS. There, a USB drive or a WebDAV
+    // share may answer a sync with `ENOTTY`.
+    has_unix_code(
+        error,
+        &[libc::ENOTSUP, libc::EOPNOTSUPP, libc::ENOSYS, libc::EINVAL, libc::ENOTTY],
+    )
 }
 
 fn has_unix_code(error: &io::Error, codes: &[i32]) -> bool {
@@ -84,7 +88,7 @@ fn has_unix_code(error: &io::Error, codes: &[i32]) -> bool {
 
 /// Copies the permissions of the file `replaced` to `file`. Does nothing if `replaced` doesn't
 /// exist, and fails if it is read-only.
-fn inherit_permissions(file: &File, replaced: &Path) -> io::Result<()> {
+fn inherit_permissions(file: &Path, replaced: &Path) -> io::Result<()> {
     let Ok(metadata) = fs::metadata(replaced) else {
         return Ok(());
     };
@@ -93,7 +97,7 @@ fn inherit_permissions(file: &File, replaced: &Path) -> io::Result<()> {
         return Err(io::Error::new(ErrorKind::PermissionDenied, message));
     }
     // Ignore a failure, so that saving also works on a file system without permissions.
-    let _ = file.set_permissions(metadata.permissions());
+    let _ = fs::set_permissions(file, metadata.permissions());
     Ok(())
 }
 
@@ -114,19 +118,34 @@ pub(crate) fn remove_old_temp_files(dir: &Path) {
 }
 
 /// Writes a temporary file next to `target`, since a rename can't cross file systems.
-fn write_temp_file(target: &Path, content: &[u8]) -> io::Result<NamedTempFile> {
+fn write_temp_file(target: &Path, content: &[u8]) -> io::Result<TempPath> {
     let mut builder = Builder::new();
     builder.prefix(TEMP_PREFIX).suffix(TEMP_SUFFIX);
     // Unlike `tempfile_in`, this call respects the umask and keeps the temporary file's name out of
     // error messages.
     let file = builder.make_in(parent_dir(target), |path| File::create_new(path))?;
     file.as_file().write_all(content)?;
-    if let Err(error) = file.as_file().sync_data()
-        && !is_unsupported(&error)
-    {
-        return Err(error);
+    let sync_result = file.as_file().sync_data();
+    close_if_complete(file, content, sync_result)
+}
+
+/// Closes `file`, and fails unless it is known to hold `content`.
+///
+/// A successful sync proves that. A file system that can't sync, such as some network shares, may
+/// report a failed write only when the file is closed. Rust discards that error, so the file is
+/// read back instead.
+fn close_if_complete(
+    file: NamedTempFile,
+    content: &[u8],
+    sync_result: io::Result<()>,
+) -> io::Result<TempPath> {
+    let path = file.into_temp_path();
+    match sync_result {
+        Ok(()) => Ok(path),
+        Err(error) if !is_unsupported(&error) => Err(error),
+        Err(_) if fs::read(&path)? == content => Ok(path),
+        Err(_) => Err(io::Error::other("the disk didn't store the whole file")),
     }
-    Ok(file)
 }
 
 /// Fails if `path` exists. Call this before slow work, so that the user doesn't wait for that work
@@ -193,12 +212,31 @@ mod tests {
         Ok(())
     }
 
+    #[cfg(unix)]
+    #[test]
+    fn file_that_could_not_be_synced_is_kept_only_if_syncing_is_unsupported_and_it_is_complete()
+    -> io::Result<()> {
+        for (code, stored, is_kept) in [
+            (libc::ENOTTY, "whole", true),
+            (libc::ENOTSUP, "whole", true),
+            (libc::ENOTSUP, "who", false),
+            (libc::EIO, "whole", false),
+        ] {
+            let mut file = NamedTempFile::new()?;
+            file.write_all(stored.as_bytes())?;
+            let path = file.path().to_owned();
+            let closed = close_if_complete(file, b"whole", Err(io::Error::from_raw_os_error(code)));
+            assert_eq!((closed.is_ok(), path.exists()), (is_kept, is_kept), "{code}, {stored}");
+        }
+        Ok(())
+    }
+
     #[test]
     fn failed_fallback_rename_leaves_no_empty_file() -> io::Result<()> {
         let dir = tempfile::tempdir()?;
         let target = dir.path().join("figure.svg");
         let temp_file = write_temp_file(&target, b"text")?;
-        fs::remove_file(temp_file.path())?;
+        fs::remove_file(&temp_file)?;
         assert!(reserve_name_and_persist(temp_file, &target).is_err());
         assert!(!target.exists());
         Ok(())
