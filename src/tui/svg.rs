@@ -70,21 +70,6 @@ pub fn render(screens: &[Buffer], arrows: &[Arrow], title: &str, theme: SvgTheme
     out
 }
 
-/// Returns `true` if `text` begins with the header that [`render`] writes, with any size and title.
-/// Returns `false` for a drawing into which someone has pasted one of our images.
-pub fn is_rendered_image(text: &str) -> bool {
-    let header = header_without_numbers_and_title(text);
-    let blank_images = [DARK, LIGHT].map(|theme| render(&[], &[], "", theme));
-    blank_images.iter().any(|image| header_without_numbers_and_title(image) == header)
-}
-
-fn header_without_numbers_and_title(image: &str) -> String {
-    /// The `svg` tag, the title, the background and the font each take one line.
-    const HEADER_LINES: usize = 4;
-    let lines = image.lines().take(HEADER_LINES).filter(|line| !line.starts_with("<title>"));
-    lines.flat_map(str::chars).filter(|char| !char.is_ascii_digit()).collect()
-}
-
 /// Returns the CSS that shows `count` screens in turn. The last screen stays for twice as long as
 /// the others. A viewer that doesn't support animations shows only the last screen.
 fn animation_css(count: usize) -> String {

@@ -140,6 +140,60 @@ fn regenerated_handout_or_figure_replaces_the_old_one() {
 }
 
 #[test]
+fn edit_to_any_line_of_a_handout_or_figure_is_kept() {
+    let dir = file_of_each_kind();
+    for (command, file) in REGENERATING_COMMANDS {
+        let output = run(&dir, command).out;
+        for (offset, _) in output.match_indices('\n') {
+            let edited = [&output[..offset], "edit", &output[offset..]].concat();
+            fs::write(dir.path().join(file), &edited).unwrap();
+            assert_refused(&dir, &format!("{command} -o {file}"), "may hold your own work");
+            assert_eq!(fs::read_to_string(dir.path().join(file)).unwrap(), edited);
+        }
+    }
+}
+
+/// An unedited output of some other release. Every later release must recognize it, so never change
+/// this text. Its checksum comes from zlib.
+const OUTPUT_OF_ANOTHER_RELEASE: &str = r#"<svg xmlns="http://www.w3.org/2000/svg">
+<title>Café</title>
+</svg>
+<!-- Written by Paxoscope. CRC-32 of the lines above: 9aca385e -->
+"#;
+
+#[test]
+fn empty_file_or_unedited_output_of_another_release_is_replaced_whatever_its_line_endings() {
+    let dir = file_of_each_kind();
+    let with_crlf = OUTPUT_OF_ANOTHER_RELEASE.replace('\n', "\r\n");
+    for (command, file) in REGENERATING_COMMANDS {
+        for old in ["", OUTPUT_OF_ANOTHER_RELEASE, OUTPUT_OF_ANOTHER_RELEASE.trim(), &with_crlf] {
+            fs::write(dir.path().join(file), old).unwrap();
+            assert_eq!(run(&dir, &format!("{command} -o {file}")).err, "");
+            assert_eq!(fs::read_to_string(dir.path().join(file)).unwrap(), run(&dir, command).out);
+        }
+    }
+}
+
+#[test]
+fn text_output_can_be_written_again_only_if_nothing_would_change() {
+    let dir = file_of_each_kind();
+    let path = dir.path().join("out.txt");
+    for command in
+        ["export run.ron --format text", "export run.ron --format log", "handout pseudocode"]
+    {
+        let line = format!("{command} -o out.txt");
+        let output = run(&dir, command).out;
+        for old in [output.replace('\n', "\r\n"), output.clone()] {
+            fs::write(&path, &old).unwrap();
+            assert_eq!(run(&dir, &line).code, Some(0), "{line}");
+            assert_eq!(fs::read_to_string(&path).unwrap(), old);
+        }
+        fs::write(&path, output + "My note").unwrap();
+        assert_refused(&dir, &line, "may hold your own work");
+    }
+}
+
+#[test]
 fn handout_or_figure_never_replaces_a_lesson_a_run_or_a_log_whatever_its_name() {
     let dir = file_of_each_kind();
     for (command, file) in REGENERATING_COMMANDS {

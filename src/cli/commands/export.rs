@@ -31,8 +31,7 @@ pub(crate) struct Args {
     #[arg(value_name = "FILE|LESSON")]
     name: String,
     /// File to write, or `-` for standard output. An .svg file that this command
-    /// wrote earlier is usually replaced, even if you have edited it. A file that
-    /// the command doesn't recognize as its own is kept
+    /// wrote earlier is replaced, unless you have edited it
     #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
     /// Output format
@@ -145,12 +144,11 @@ pub(crate) fn run(args: &Args, flags: &DisplayFlags) -> Result<ExitCode, CliErro
     check_name_fits_format(args)?;
     let session = load::load_run_or_lesson(&args.name)?;
     let output = export(session, args, flags.display_options_for_file())?;
-    match args.format {
-        ExportFormat::Svg => {
-            file_io::write_or_replace_output(&args.output, &output, svg::is_rendered_image)?;
-        }
-        ExportFormat::Text | ExportFormat::Log => file_io::write_new_file(&args.output, &output)?,
-    }
+    let output = match args.format {
+        ExportFormat::Svg => file_io::with_checksum(&output),
+        ExportFormat::Text | ExportFormat::Log => output,
+    };
+    file_io::write_or_replace_output(&args.output, &output)?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -41,8 +41,7 @@ pub(crate) struct Args {
     #[arg(long)]
     no_answers: bool,
     /// File to write, or `-` for standard output. An .html file that this command
-    /// wrote earlier is usually replaced, even if you have edited it. A file that
-    /// the command doesn't recognize as its own is kept
+    /// wrote earlier is replaced, unless you have edited it
     #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
     output: PathBuf,
 }
@@ -76,7 +75,7 @@ fn write_reference_sheet(path: &Path, markdown: &str) -> Result<(), CliError> {
                        `pandoc sheet.md -V geometry=landscape -o sheet.pdf`";
         return Err(CliError::Usage(message.to_owned()));
     }
-    file_io::write_new_file(path, markdown)
+    file_io::write_or_replace_output(path, markdown)
 }
 
 fn write_lesson_handout(args: &Args) -> Result<(), CliError> {
@@ -88,7 +87,7 @@ fn write_lesson_handout(args: &Args) -> Result<(), CliError> {
     }
     let audience = if args.no_answers { Audience::Student } else { Audience::Lecturer };
     let html = lesson_handout(&args.name, audience)?;
-    file_io::write_or_replace_output(&args.output, &html, |old| old.starts_with(HTML_START))
+    file_io::write_or_replace_output(&args.output, &file_io::with_checksum(&html))
 }
 
 fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
@@ -151,8 +150,6 @@ const MAX_DIAGRAM_COLUMNS: u16 = 80;
 /// diagram would be taller, its first steps are left out.
 const MAX_SEQUENCE_DIAGRAM_ROWS: u16 = 600;
 
-/// The start of every lesson's handout. If an existing file starts this way, it is an earlier
-/// handout and may be replaced.
 const HTML_START: &str = r#"<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

@@ -1,10 +1,12 @@
 //! Reads and writes the files of subcommands. The path `-` stands for a standard stream.
 
+mod checksum;
 mod kind;
 mod path;
 mod read;
 mod write;
 
+pub(crate) use checksum::with_checksum;
 pub(crate) use kind::{FileKind, read_lesson, read_text_of_kind, reject_wrong_kind};
 pub(crate) use path::{
     canonical_path, describe_io_error, display_path, file_error, is_stdio, lowercase_extension,

@@ -8,8 +8,9 @@ use std::{fs, io};
 
 use tempfile::{Builder, NamedTempFile, PathPersistError, TempPath};
 
+use super::checksum::has_valid_checksum;
 use super::path::{canonical_path, file_error, is_stdio, lowercase_extension, parent_dir};
-use super::read::read_text;
+use super::read::read_text_or_io_error;
 use crate::cli::error::CliError;
 use crate::cli::output::print;
 
@@ -23,7 +24,8 @@ pub(crate) enum IfExists {
     /// Leave the file alone and fail with [`io::ErrorKind::AlreadyExists`].
     Fail,
     /// Overwrite the file unless it is read-only, and keep its permissions. Use this only for
-    /// Paxoscope's own files, for handouts and figures, or after the user has confirmed.
+    /// Paxoscope's own files, for unedited handouts and figures, or after the user has
+    /// confirmed.
     Replace,
 }
 
@@ -169,31 +171,31 @@ pub(crate) fn write_new_file(path: &Path, text: &str) -> Result<(), CliError> {
     write_atomically(path, text, IfExists::Fail).map_err(|error| file_error(path, &error).into())
 }
 
-/// Like [`write_new_file`], but replaces an existing file if it is empty, or if `is_earlier_output`
-/// recognizes its contents. The contents are checked because a lesson, a run or a log can be saved
-/// under any name.
+/// Like [`write_new_file`], but succeeds if the file already holds `text`. Also replaces a file that
+/// is empty, or whose [checksum](super::checksum) shows that it is an unedited figure or handout.
 ///
-/// If `path` has an extension, the caller must have checked that it suits `text`. A file without an
-/// extension is never replaced. If `path` is a symbolic link, its target is replaced only if both
-/// have the same extension.
+/// If `path` is a symbolic link, its target is replaced only if both have the same extension.
 ///
 /// # Errors
 ///
 /// Fails if any other file exists at `path`, or if the file can't be written.
-pub(crate) fn write_or_replace_output(
-    path: &Path,
-    text: &str,
-    is_earlier_output: fn(&str) -> bool,
-) -> Result<(), CliError> {
-    let extension = lowercase_extension(path);
-    let is_replaceable = extension.is_some()
-        && extension == lowercase_extension(&canonical_path(path))
-        && path.is_file()
-        && read_text(path).is_ok_and(|old| old.is_empty() || is_earlier_output(&old));
-    if !is_replaceable {
+pub(crate) fn write_or_replace_output(path: &Path, text: &str) -> Result<(), CliError> {
+    if is_stdio(path) || !path.is_file() {
         return write_new_file(path, text);
     }
-    write_atomically(path, text, IfExists::Replace).map_err(|error| file_error(path, &error).into())
+    let old = read_text_or_io_error(path).map_err(|error| file_error(path, &error))?;
+    let keeps_extension = lowercase_extension(path) == lowercase_extension(&canonical_path(path));
+    let outcome = match old {
+        Ok(old) if old.lines().eq(text.lines()) => Ok(()),
+        Ok(old) if keeps_extension && (old.is_empty() || has_valid_checksum(&old)) => {
+            write_atomically(path, text, IfExists::Replace)
+        }
+        Ok(_) | Err(_) => Err(io::Error::other(
+            "the file already exists, and may hold your own work; use another name, or delete the \
+             file first",
+        )),
+    };
+    outcome.map_err(|error| file_error(path, &error).into())
 }
 
 #[cfg(test)]
