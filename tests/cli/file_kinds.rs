@@ -110,6 +110,13 @@ fn misspelled_name_of_a_handout_gets_the_closest_sheet_or_lesson_as_a_suggestion
 }
 
 #[test]
+fn error_for_a_png_suggests_the_same_conversion_as_the_guide() {
+    let conversion = "rsvg-convert --format png --zoom 3 --output";
+    assert!(include_str!("../../docs/figures.md").contains(conversion));
+    assert_refused(&tempdir().unwrap(), "export slides/32 -o a.png", conversion);
+}
+
+#[test]
 fn handout_is_not_written_under_the_name_of_another_format() {
     let dir = file_of_each_kind();
     for (name, file, advice) in [

@@ -97,7 +97,7 @@ enum ExportError {
     NoSuchStep { step: usize, last: usize },
     #[error(
         "the image is an SVG, so its name must end in .svg; to get a PNG or a PDF, convert it, as \
-         in `rsvg-convert --format png --output a.png a.svg`"
+         in `rsvg-convert --format png --zoom 3 --output a.png a.svg`"
     )]
     NotAnSvgName,
     #[error("only `--format svg` writes an image; choose a name such as a.txt")]
