@@ -167,6 +167,7 @@ li, li p { margin: .2em 0 }
 .right > p, .wrong > p { margin-left: 1.5em }
 pre code { font: inherit; white-space: pre-wrap }
 section { break-inside: avoid }
+.unanswered + * { break-before: page }
 @media print { body { margin: 0 auto; font-size: 10pt } h2 { margin-top: 1.2em } pre { font-size: 8pt } }";
 
 /// Returns the whole lesson as an HTML document. `frames` must be the frames of `session`.
@@ -234,8 +235,10 @@ fn page_html(
         let (frame, next) = (&frames[index], frames.get(index + 1));
         session.seek(index);
         // The style sheet avoids page breaks inside a section, so a frame's heading, text and
-        // diagram are printed together.
-        html += "<section>\n";
+        // diagram are printed together. It starts a new sheet after an unanswered exercise, because
+        // the lesson's next page may give the answer away.
+        let is_unanswered = audience == Audience::Student && frame.is_exercise();
+        html += if is_unanswered { "<section class=\"unanswered\">\n" } else { "<section>\n" };
         html.extend(heading.take());
         // Skip text that was just printed. For example, an answer's frame repeats the question that
         // ended the previous frame.
@@ -251,7 +254,7 @@ fn page_html(
         }
         html += &choice_list_html(frame);
         html += "</section>\n";
-        if audience == Audience::Student && frame.is_exercise() {
+        if is_unanswered {
             break;
         }
         if let (Some(task), Some(solved)) = (frame.task(), next) {
