@@ -251,7 +251,7 @@ impl AcceptorRecord {
     }
 }
 
-/// Returns the entry of `accepted` with the highest ballot in each slot, in ascending order of slot.
+/// Returns the highest entry of `accepted` in each slot, in ascending order of slot.
 fn highest_entry_per_slot(promise: &LogPromise) -> Vec<LogPValue> {
     let mut entries = promise.accepted.clone();
     entries.sort_unstable_by_key(|LogPValue(ballot, slot, _)| (*slot, Reverse(*ballot)));

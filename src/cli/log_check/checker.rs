@@ -1,7 +1,7 @@
 //! Checks a student's event log one event at a time, against what the earlier events established.
 //!
-//! The individual rules are in `acceptor`, `proposals`, `leader` and `replica`. `leader` begins with
-//! the proof that they imply agreement.
+//! The individual rules are in `acceptor`, `proposals`, `leader` and `replica`. `leader` begins
+//! with the proof that they imply agreement.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -5,6 +5,9 @@ use itertools::Itertools;
 use super::diagnostic::{CheckResult, LogError, NoteKind, sanitize_and_quote, sanitize_node_name};
 use super::event::{EventKind, LogCluster, LogLine, LogSlot, Span};
 
+/// Maximum number of acceptors in a log's cluster. Checking a proposal visits each of them.
+pub const MAX_LOG_ACCEPTORS: usize = 1_000;
+
 pub(super) struct ClusterConfig {
     pub(super) first_slot: LogSlot,
     pub(super) phase1_quorum: usize,
@@ -15,6 +18,12 @@ pub(super) struct ClusterConfig {
 impl ClusterConfig {
     /// Validates `cluster`, and fills in the defaults.
     pub(super) fn new(cluster: &LogCluster, line: LogLine) -> Result<Self, LogError> {
+        let size = cluster.acceptors.len();
+        if size > MAX_LOG_ACCEPTORS {
+            let message =
+                format!("the cluster has {size} acceptors, but the limit is {MAX_LOG_ACCEPTORS}");
+            return Err(invalid_field_error(&line, "acceptors", &message));
+        }
         if let Some(acceptor) = cluster.acceptors.iter().duplicates().next() {
             let message = format!("acceptor {} is listed twice", sanitize_node_name(acceptor));
             return Err(invalid_field_error(&line, "acceptors", &message));

@@ -15,7 +15,7 @@
 use std::ops::Range;
 use std::{fmt, io};
 
-use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Origin, Renderer, Snippet};
+use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snippet};
 
 use super::event::{EventKind, Span};
 use super::rule::LogRule;
@@ -73,46 +73,47 @@ impl LogDiagnostic {
 
     /// Formats the diagnostic as plain text for the log named `file_name`.
     pub fn render(&self, file_name: &str) -> String {
-        let path = escape_unprintable(file_name);
-        let mut group = Group::with_title(Level::ERROR.primary_title(&self.message));
-        group = match &self.offending {
-            Some(offending) => group.element(self.snippet(offending).path(path)),
-            None => group.element(Origin::path(path)),
-        };
-        for (kind, text) in &self.notes {
-            group = group.element(Level::NOTE.with_name(kind.to_string()).message(text));
-        }
-        group = group.element(Level::NOTE.with_name("see").message(&self.reference));
+        // Use a snippet for each run of consecutive lines. A single snippet would have to contain
+        // the lines in between, of which there may be millions.
+        let excerpts: Vec<_> = self.evidence.iter().chain(&self.offending).collect();
+        let runs = excerpts.chunk_by(|first, second| first.line_number + 1 == second.line_number);
+        let notes = self.notes.iter().map(|(kind, text)| (kind.to_string(), text));
+        let notes = notes.chain([("see".to_owned(), &self.reference)]);
+        let group = Group::with_level(Level::ERROR)
+            .elements(runs.map(snippet))
+            .elements(notes.map(|(name, text)| Level::NOTE.with_name(name).message(text)));
         // Excerpts are already short enough; the renderer must not cut them again.
-        Renderer::plain().term_width(usize::from(u16::MAX)).render(&[group])
+        let body = Renderer::plain().term_width(usize::from(u16::MAX)).render(&[group]);
+        format!("error: {}\n{}\n{body}", self.message, self.location(file_name))
     }
 
-    /// Joins the excerpts into the single source text that the renderer expects. The gaps are
-    /// filled with blank lines, so that each excerpt keeps its line number. The renderer hides
-    /// those lines.
-    fn snippet<'a>(&'a self, offending: &'a Excerpt) -> Snippet<'a, Annotation<'a>> {
-        let first_line = self.evidence.first().unwrap_or(offending).line_number;
-        let evidence = self.evidence.iter().map(|excerpt| (excerpt, AnnotationKind::Context));
-        let mut source = String::new();
-        let mut next_line = first_line;
-        let mut annotations = Vec::new();
-        for (excerpt, kind) in evidence.chain([(offending, AnnotationKind::Primary)]) {
-            match excerpt.line_number.saturating_sub(next_line) {
-                // Fill a gap with blank lines, which the renderer hides. It doesn't hide a gap of
-                // one line, though, so write `...` there. Otherwise that line of the student's log
-                // would appear to be blank.
-                1 => source.push_str("...\n"),
-                gap => source.push_str(&"\n".repeat(gap)),
-            }
-            let Range { start, end } = excerpt.highlight;
-            let span = source.len() + start..source.len() + end;
-            annotations.push(kind.span(span).label(excerpt.label.as_deref()));
-            source.push_str(&excerpt.text);
-            source.push('\n');
-            next_line = excerpt.line_number + 1;
-        }
-        Snippet::source(source).line_start(first_line).annotations(annotations)
+    /// Returns the line below the headline, such as ` --> run.log:6:55`. The renderer would give
+    /// the position of the first snippet there, rather than that of the offending line.
+    fn location(&self, file_name: &str) -> String {
+        let path = escape_unprintable(file_name);
+        let Some(Excerpt { line_number, text, highlight, .. }) = &self.offending else {
+            return format!("--> {path}");
+        };
+        let margin = " ".repeat(line_number.to_string().len());
+        let column = text[..highlight.start].chars().count() + 1;
+        format!("{margin}--> {path}:{line_number}:{column}")
     }
+}
+
+/// Joins `excerpts`, which are one or more consecutive lines, into a snippet for the renderer.
+fn snippet<'a>(excerpts: &[&'a Excerpt]) -> Snippet<'a, Annotation<'a>> {
+    let mut source = String::new();
+    let mut annotations = Vec::new();
+    for Excerpt { text, highlight, label, .. } in excerpts {
+        let span = source.len() + highlight.start..source.len() + highlight.end;
+        annotations.push(match label {
+            Some(label) => AnnotationKind::Context.span(span).label(label),
+            None => AnnotationKind::Primary.span(span),
+        });
+        source.push_str(text);
+        source.push('\n');
+    }
+    Snippet::source(source).line_start(excerpts[0].line_number).annotations(annotations)
 }
 
 impl fmt::Display for LogDiagnostic {
@@ -127,6 +128,7 @@ struct Excerpt {
     line_number: usize,
     text: String,
     highlight: Range<usize>,
+    /// What a line of evidence shows. The offending line has no label.
     label: Option<String>,
 }
 

@@ -10,17 +10,17 @@
 //!
 //! # Why the rules imply agreement
 //!
-//! Fix a slot. Let *k* be the lowest ballot that ever gets a phase 2 quorum of votes, and let *c* be
-//! its command. We claim that every proposal in a ballot *b* ≥ *k*, implicit or not, is for *c*. The
-//! proof is by induction on the order in which the proposals are recorded.
+//! Fix a slot. Let *k* be the lowest ballot that ever gets a phase 2 quorum of votes, and let *c*
+//! be its command. We claim that every proposal in a ballot *b* ≥ *k*, implicit or not, is for *c*.
+//! The proof is by induction on the order in which the proposals are recorded.
 //!
 //! - If *b* = *k*, the claim holds because a ballot has one command per slot.
-//! - If the command is already chosen, it was proposed earlier in a ballot of at least *k*, so it is
-//!   *c*.
-//! - Otherwise, the quorum of promises contains an acceptor that votes in *k*, because the two quorum
-//!   sizes sum to more than the number of acceptors. That acceptor's ballot never decreases, so it
-//!   voted before it promised *b*. Its report is therefore at least *k*, since a copy only raises a
-//!   report. So *h* ≥ *k*, and the earlier proposal in *h* is for *c*.
+//! - If the command is already chosen, it was proposed earlier in a ballot of at least *k*, so it
+//!   is *c*.
+//! - Otherwise, the quorum of promises contains an acceptor that votes in *k*, because the two
+//!   quorum sizes sum to more than the number of acceptors. That acceptor's ballot never decreases,
+//!   so it voted before it promised *b*. Its report is therefore at least *k*, since a copy only
+//!   raises a report. So *h* ≥ *k*, and the earlier proposal in *h* is for *c*.
 //!
 //! Every vote matches a proposal, so only *c* can be chosen.
 

@@ -37,6 +37,7 @@ use std::io::BufRead;
 
 use checker::Checker;
 pub use checker::LogSummary;
+pub use cluster::MAX_LOG_ACCEPTORS;
 use diagnostic::NoteKind;
 pub use diagnostic::{LogDiagnostic, LogError};
 use event::EventKind;
@@ -45,6 +46,7 @@ pub use event::{
 };
 pub use export::{UnsupportedReconfiguration, export_log};
 use parse::LogReader;
+pub use parse::MAX_LOG_LINE_BYTES;
 pub use rule::LogRule;
 
 /// Checks a log, and returns its event counts if no event breaks a rule.

@@ -8,8 +8,9 @@ use strum::VariantArray;
 use super::diagnostic::{LogError, NoteKind};
 use super::event::{EventKind, LogBallot, LogEvent, LogLine, LogPValue, LogSlot, Span};
 
-/// Maximum length of a line. It bounds memory use on input without newlines.
-const MAX_LINE_BYTES: usize = 256 << 20;
+/// Maximum length of a line of a log, without its newline. Parsing a line can take many times its
+/// size in memory.
+pub const MAX_LOG_LINE_BYTES: usize = 16 << 20;
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 /// How the word `event` appears if a UTF-16 file, in either byte order, is read as UTF-8.
 const EVENT_IN_UTF16: &str = "e\0v\0e\0n\0t";
@@ -60,11 +61,11 @@ impl<R: BufRead> LogReader<R> {
     fn read_line_into_buffer(&mut self) -> Result<bool, LogError> {
         self.buffer.clear();
         self.line_number += 1;
-        let mut limited = self.input.by_ref().take(MAX_LINE_BYTES as u64);
+        let mut limited = self.input.by_ref().take(MAX_LOG_LINE_BYTES as u64 + 1);
         let length = limited.read_until(b'\n', &mut self.buffer)?;
-        if length == MAX_LINE_BYTES {
-            let (number, mebibytes) = (self.line_number, MAX_LINE_BYTES >> 20);
-            let message = format!("line {number} is longer than {mebibytes} MiB");
+        if length > MAX_LOG_LINE_BYTES && !self.buffer.ends_with(b"\n") {
+            let (number, mebibytes) = (self.line_number, MAX_LOG_LINE_BYTES >> 20);
+            let message = format!("line {number} is longer than the limit of {mebibytes} MiB");
             return Err(LogError::unusable_log(message).with_example_event(EventKind::Vote));
         }
         Ok(length > 0)

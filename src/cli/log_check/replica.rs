@@ -133,8 +133,8 @@ fn check_not_duplicate(apply: &SlotEvent, chosen: &ChosenCommands, line: &LogLin
     let (name, command) = (sanitize_node_name(node), sanitize_and_quote(command));
     let message =
         format!("{name} applies {command} in slot {slot}, but it is also chosen for slot {lowest}");
-    let help_if_distinct = "if these are two different requests, include the client and a sequence number \
-                in each command";
+    let help_if_distinct = "if these are two different requests, include the client and a \
+                            sequence number in each command";
     let help_if_skipped = format!(
         "if {name} skipped this duplicate, as `AMOApplication.execute` does, don't log `apply` \
          for it"

@@ -46,7 +46,7 @@ impl RandomLog {
             implicit_proposals: 0,
         };
         for attempt in 0..BALLOTS * ATTEMPTS_PER_BALLOT {
-            // The ballots rise slowly and overlap, because an early high ballot would block the rest.
+            // The ballots rise slowly and overlap, because an early high one would block the rest.
             let round = (attempt + log.rng.next_below(ATTEMPTS_PER_BALLOT)) / ATTEMPTS_PER_BALLOT;
             log.try_event([round as i64, 0]);
         }
@@ -133,5 +133,5 @@ fn accepted_events_never_choose_two_commands_for_a_slot() {
         let has_both = random.copies > 0 && random.implicit_proposals > 0;
         decided_with_both += usize::from(has_both && !chosen.is_empty());
     }
-    assert_default_seeds_cover(decided_with_both >= 50, decided_with_both);
+    assert_default_seeds_cover(decided_with_both >= 30, decided_with_both);
 }

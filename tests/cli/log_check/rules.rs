@@ -165,14 +165,16 @@ fn proposing_a_lower_ballots_command_cites_the_conflicting_promises() {
    |                                                           ------------- A0 had voted for "A" in ballot [0, 0]
 11 | {"event":"promise","node":"A1","ballot":[1,0],"accepted":[[[0,1],1,"B"]]}
    |                                                           ------------- A1 had voted for "B" in ballot [0, 1]
-...
+   |
+  :::
 14 | {"event":"propose","node":"L0","ballot":[1,0],"slot":1,"command":"A"}
    |                                                                  ^^^
    |
    = rule: a leader proposes the command with the highest reported ballot (needed for PMMC invariant C2)
    = usual causes: preferring the leader's own proposal, using only the last p1b, merging the p1b replies without comparing ballots slot by slot, or counting a stale or duplicated p1b
    = see: paxoscope lesson preemption"#;
-    assert_eq!(log.assert_breaks(LogRule::HighestReportedCommand), expected);
+    let text = log.assert_breaks(LogRule::HighestReportedCommand);
+    assert_eq!(text.lines().map(str::trim_end).collect::<Vec<_>>().join("\n"), expected);
 }
 
 #[test]

@@ -3,10 +3,11 @@
 
 use std::path::Path;
 
-use paxoscope::cli::log_check::{LogError, check_log};
+use paxoscope::cli::log_check::{LogError, MAX_LOG_ACCEPTORS, MAX_LOG_LINE_BYTES, check_log};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
+use serde_json::json;
 
 use super::{CLUSTER, Log};
 use crate::common::binary::with_stdin;
@@ -77,6 +78,27 @@ fn invalid_cluster_is_rejected() {
     for (fields, expected) in cases {
         assert_unusable(format!(r#"{{"event": "cluster", {fields}}}"#), expected);
     }
+}
+
+#[test]
+fn cluster_may_have_acceptors_up_to_the_limit() {
+    let log_with = |count| {
+        let acceptors: Vec<_> = (0..count).map(|index| format!("A{index}")).collect();
+        Log::with_cluster(&json!({"event": "cluster", "acceptors": acceptors}).to_string())
+    };
+    log_with(MAX_LOG_ACCEPTORS).elect().assert_passes();
+    assert_unusable(log_with(MAX_LOG_ACCEPTORS + 1).text, "1001 acceptors, but the limit is 1000");
+}
+
+#[test]
+fn line_may_be_as_long_as_the_limit() {
+    let log_with = |length: usize| {
+        let event = r#"{"event": "resume", "node": "R0", "slot": 1}"#;
+        Log::new().line(event.to_owned() + &" ".repeat(length - event.len()))
+    };
+    assert!(check_log(log_with(MAX_LOG_LINE_BYTES).text.as_bytes()).is_ok());
+    let text = render_error(&log_with(MAX_LOG_LINE_BYTES + 1));
+    assert!(text.contains("line 2 is longer than the limit of 16 MiB"), "{text}");
 }
 
 fn render_error(log: &Log) -> String {
