@@ -59,9 +59,9 @@ pub use rule::LogRule;
 /// Returns an error for the first violation, for the first line that is not in the log format, or
 /// if reading fails. Nothing after that point is read.
 ///
-/// Lines that don't start with `{` are skipped. A skipped line may still look like an event, for
-/// example if it is an event with a timestamp in front. The error then reports that line, and takes
-/// precedence over any other result.
+/// Lines that don't start with `{` are skipped, except for indented events. A skipped line may
+/// still look like an event, for example if it is an event with a timestamp in front. The error
+/// then reports that line, and takes precedence over any other result.
 pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     let mut reader = LogReader::new(input);
     let outcome = check_events(&mut reader);

@@ -33,6 +33,11 @@ fn malformed_event_is_rejected() {
         ("{'event': 'decide'}", "invalid JSON: key must be a string"),
         (r#"{"event": "resume", "node": "R0", "slot": 1} ok"#, "invalid JSON: trailing"),
         (r#"{"event": "accept", "node": "A0"}"#, "unknown event `accept`"),
+        ("{“event”: “resume”, “node”: “R0”, “slot”: 1}", "curly quotation mark “"),
+        ("  {“event”: “resume”, “node”: “R0”, “slot”: 1}", "curly quotation mark “"),
+        (r#"{"event": "resume", "node": "R0”, "slot": 1}"#, "curly quotation mark ”"),
+        ("{\"event\":\u{a0}\"resume\"}", "no-break space"),
+        (r#"{"event": "RESUME", "node": "R0"}"#, "missing field `slot`"),
         (r#"{"level": "info"}"#, "missing field `event`"),
         (r#"{"event": "resume", "node": "R0", "slot": 1, "time": 5}"#, "unknown field `time`"),
         (r#"{"event": "resume", "node": "R0"}"#, "missing field `slot`"),
@@ -127,12 +132,22 @@ fn slot_that_is_too_large_gets_no_advice_about_the_first_slot() {
 }
 
 #[test]
-fn log_in_utf16_is_told_to_be_utf8() {
-    let text = format!("\u{feff}{}", Log::new().elect().text);
-    for to_bytes in [u16::to_le_bytes, u16::to_be_bytes] {
-        let bytes: Vec<u8> = text.encode_utf16().flat_map(to_bytes).collect();
-        let error = check_log(&bytes[..]).unwrap_err().to_string();
-        assert!(error.contains("must be UTF-8"), "{error}");
+fn log_that_changes_its_encoding_is_rejected() {
+    let utf16 = |text: &str| -> Vec<u8> {
+        format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect()
+    };
+    let start = Log::new().elect().text;
+    let event = r#"{"event": "apply", "node": "R0", "slot": 1, "command": "A"}"#;
+    for (parts, expected) in [
+        ([start.clone().into_bytes(), utf16(event)], "line 4 is in UTF-16"),
+        ([start.trim_end().into(), utf16(event)], "line 3 is in UTF-16"),
+        ([utf16(&start), event.into()], "line 4 is in UTF-8"),
+        ([utf16(&start), format!("\n{event}").into()], "line 4 is in UTF-8"),
+    ] {
+        let directory = Path::new(env!("CARGO_TARGET_TMPDIR"));
+        let output = with_stdin(directory, &["check-log", "-"], &parts.concat());
+        assert_eq!(output.code, Some(2), "{output:?}");
+        assert!(output.err.contains(expected), "{output:?}");
     }
 }
 
@@ -168,13 +183,26 @@ fn invalid_utf8_is_an_error_only_inside_an_event() {
     let log = Log::new().elect().text.into_bytes();
     assert!(check_log(&[&log[..], b"\xff\xfe\n"].concat()[..]).is_ok());
     let event = b"{\"event\": \"resume\", \"node\": \"\xff\", \"slot\": 1}";
-    assert_unusable([&log[..], event].concat(), "invalid JSON");
+    assert_unusable([&log[..], event].concat(), "this is not UTF-8 text");
 }
 
 #[test]
-fn byte_order_mark_and_windows_line_endings_are_accepted() {
-    let log = format!("\u{feff}{}", Log::new().elect().text.replace('\n', "\r\n"));
-    assert_eq!(check_log(log.as_bytes()).unwrap().promises, 2);
+fn marks_indentation_line_endings_and_letter_case_do_not_change_the_result() {
+    let clean = Log::new().elect().choose(1, "Put").decide("L0", 1, "Put").apply(1, "Put").text;
+    let edits: [fn(&str) -> String; 6] = [
+        |line| format!("\u{feff}{line}"),
+        |line| format!("{line}\r"),
+        |line| format!("  {line}"),
+        |line| format!("\t\u{a0}{line}\u{a0}"),
+        |line| line.replace("vote", "VOTE").replace("cluster", "CLUSTER"),
+        |line| line.replace("promise", "Promise"),
+    ];
+    for edit in edits {
+        let edited: String = clean.lines().map(|line| edit(line) + "\n").collect();
+        let summary =
+            check_log(edited.as_bytes()).unwrap_or_else(|error| panic!("{error}\n{edited}"));
+        assert_eq!(summary, check_log(clean.as_bytes()).unwrap(), "{edited}");
+    }
 }
 
 #[test]
@@ -182,7 +210,6 @@ fn line_that_resembles_an_event_makes_the_log_unusable() {
     let event = r#"{"event": "apply", "node": "R0", "slot": 1, "command": "A"}"#;
     let disguises = [
         format!("INFO: {event}"),
-        format!("  {event}"),
         format!("\u{1b}[32m{event}"),
         format!("level=info msg={event:?}"),
         format!("INFO:root:{}", event.replace('"', "'")),
@@ -199,7 +226,7 @@ fn line_that_resembles_an_event_makes_the_log_unusable() {
 #[test]
 fn other_output_may_mention_events() {
     let log = Log::new().elect().line("the event loop got a vote {slot: 1}");
-    log.line("next event: timer").assert_passes();
+    log.line("next event: timer").line(r#"  {"level": "info"}"#).assert_passes();
 }
 
 #[test]
