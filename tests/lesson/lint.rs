@@ -113,6 +113,34 @@ fn no_simple_strategy_finds_the_right_answers() {
     assert!(winning_strategies.is_empty(), "{winning_strategies:.2?} beat {chance:.2}");
 }
 
+/// Returns the number that a choice such as "Two.", "Slot 4" or "All three" stands for.
+fn number_in(choice: &str) -> Option<usize> {
+    const WORDS: [&str; 9] =
+        ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
+    let text = choice.trim_end_matches('.').to_lowercase();
+    let text = text.trim_start_matches("slot ").trim_start_matches("all ");
+    text.parse().ok().or_else(|| Some(WORDS.iter().position(|word| *word == text)? + 1))
+}
+
+/// A student who wants to answer "Two" may well press `2`.
+#[test]
+fn choice_that_is_also_the_number_of_a_key_is_picked_by_that_key() {
+    let mut misplaced = Vec::new();
+    for (title, choices) in questions() {
+        if choices.iter().filter_map(|choice| number_in(&choice.text)).count() < 2 {
+            continue;
+        }
+        for (key, choice) in (1..).zip(&choices) {
+            if number_in(&choice.text)
+                .is_some_and(|number| number != key && number <= choices.len())
+            {
+                misplaced.push(format!("{title}: {key} picks {}", choice.text));
+            }
+        }
+    }
+    assert!(misplaced.is_empty(), "{misplaced:#?}");
+}
+
 #[test]
 fn choices_like_none_of_the_above_are_sometimes_right() {
     let choices = questions().into_iter().flat_map(|(_, choices)| choices);
