@@ -29,7 +29,10 @@ pub use built_in::{
 pub use frames::{
     FrameKind, LessonFrame, QuizChoice, frames_for_page, frames_for_student_solution, lesson_frames,
 };
-pub use progress::{FirstAnswer, Help, LessonProgress, SavedAttempt};
+pub use progress::{
+    ExerciseContents, ExerciseOutcome, ExerciseWork, ExercisesByTitle, FirstAnswer, Help,
+    LessonProgress, SavedAttempt,
+};
 pub use recording::Recording;
 pub use shown_run::{PlottedRun, ShownRun};
 pub use task::Task;

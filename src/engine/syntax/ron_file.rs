@@ -12,7 +12,7 @@ use super::ron_error::{
 
 /// Returns the RON dialect of all Paxoscope files, in which `Some(x)` may be written as `x`, and
 /// `Task((goal: …))` is written as `Task(goal: …)`.
-pub(super) fn ron_options() -> ron::Options {
+pub(crate) fn ron_options() -> ron::Options {
     let extensions = Extensions::IMPLICIT_SOME | Extensions::UNWRAP_VARIANT_NEWTYPES;
     ron::Options::default().with_default_extension(extensions)
 }

@@ -1,7 +1,9 @@
 //! A student's saved progress in one lesson.
 //!
-//! Pages are identified by title, so progress survives edits to other parts of the lesson.
+//! Work is saved under the title of its page. The lesson may have been edited since, so call
+//! [`LessonProgress::matched_to`] before you look up a title.
 
+mod edits;
 mod result;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,7 +12,10 @@ use ron::ser::PrettyConfig;
 use serde::{Deserialize, Serialize};
 
 use super::format::{Lesson, is_valid_lesson_id};
-use crate::engine::syntax::{FileError, FormatVersion, parse_ron};
+use crate::engine::syntax::{FileError, FormatVersion, parse_ron, ron_options};
+
+pub use edits::{ExerciseContents, ExerciseWork, ExercisesByTitle};
+pub use result::ExerciseOutcome;
 
 const FILE_HEADER: &str =
     "// Progress in a Paxoscope lesson. To start over, close it and delete this file.";
@@ -40,16 +45,24 @@ pub struct LessonProgress {
     pub help: BTreeMap<String, Help>,
     /// The actions that solved each task, by page title.
     pub solutions: BTreeMap<String, Vec<String>>,
-    /// The actions taken so far in each task, by page title.
+    /// The actions taken so far in each task, by page title. An empty list means that the student
+    /// has taken back all their moves.
     pub attempts: BTreeMap<String, Vec<String>>,
-    /// Attempts and solutions that were set aside because the lesson changed. They are kept in case
-    /// a later version of the lesson can replay them.
+    /// Attempts and solutions that can't be replayed, because their task has been edited. They
+    /// still count in the result, and a later version of the lesson may be able to replay them.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub outdated_attempts: BTreeSet<SavedAttempt>,
+    /// The questions and tasks of the lesson when this progress was saved.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub exercises: ExercisesByTitle,
+    /// The work in questions and tasks that the lesson no longer has. It doesn't count in the
+    /// result, but is kept in case the author undoes the edit.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub set_aside: BTreeSet<ExerciseWork>,
 }
 
 /// A student's first answer to a question.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub enum FirstAnswer {
     /// The student picked a choice without having seen the right one.
@@ -63,6 +76,12 @@ pub enum FirstAnswer {
     },
     /// The right answer had already been shown.
     AfterReveal,
+}
+
+/// Returns the text of a choice without its final punctuation, which an author may add or remove
+/// without changing the choice.
+fn without_final_punctuation(choice: &str) -> &str {
+    choice.trim_end_matches(['.', '!', '?', ',', ';', ':', '…', '。'])
 }
 
 /// Help with a question or a task, from least to most revealing.
@@ -80,7 +99,7 @@ pub enum Help {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedAttempt {
-    /// The title that the task's page had when the work was saved.
+    /// The title of the task's page.
     pub page: String,
     /// The student's action lines.
     pub actions: Vec<String>,
@@ -107,7 +126,8 @@ impl LessonProgress {
 
     /// Returns the contents of a progress file.
     pub fn to_ron(&self) -> String {
-        let text = ron::ser::to_string_pretty(self, PrettyConfig::default())
+        let text = ron_options()
+            .to_string_pretty(self, PrettyConfig::default())
             .expect("RON can represent every field");
         format!("{FILE_HEADER}\n{text}\n")
     }
@@ -115,11 +135,12 @@ impl LessonProgress {
     /// Returns `true` if the student has answered, tried or had help with any question or task.
     pub fn has_work(&self) -> bool {
         let has_steps = !self.solutions.is_empty() || !self.attempts.is_empty();
-        has_steps || !self.answers.is_empty() || !self.help.is_empty()
+        let has_older_work = !self.outdated_attempts.is_empty() || !self.set_aside.is_empty();
+        has_steps || has_older_work || !self.answers.is_empty() || !self.help.is_empty()
     }
 
     /// Does a three-way merge, for a lesson that is open in two windows. `self` and `other` both
-    /// started as `base`.
+    /// started as `base`. All three must be [matched](Self::matched_to) to the same exercises.
     ///
     /// The current page comes from `self`. If both have answered a question, the answer in `other`
     /// counts as the student's first try. If both have worked on a task, the steps come from
@@ -127,11 +148,6 @@ impl LessonProgress {
     /// the entries that it erased stay erased.
     #[must_use]
     pub fn merged_with(&self, other: Self, base: &Self) -> Self {
-        let mut merged_outdated = other.outdated_attempts;
-        merged_outdated.retain(|attempt| {
-            self.outdated_attempts.contains(attempt) || !base.outdated_attempts.contains(attempt)
-        });
-        merged_outdated.extend(self.outdated_attempts.difference(&base.outdated_attempts).cloned());
         // Keep the more revealing help for each page. If both windows have changed a page's help,
         // `merge` keeps the value in its first argument. Merging in both orders therefore yields
         // both values to compare.
@@ -155,7 +171,13 @@ impl LessonProgress {
             help,
             solutions: merge(&self.solutions, &other.solutions, &base.solutions),
             attempts: merge(&self.attempts, &other.attempts, &base.attempts),
-            outdated_attempts: merged_outdated,
+            outdated_attempts: merge_sets(
+                &self.outdated_attempts,
+                other.outdated_attempts,
+                &base.outdated_attempts,
+            ),
+            exercises: other.exercises,
+            set_aside: merge_sets(&self.set_aside, other.set_aside, &base.set_aside),
         }
     }
 
@@ -183,6 +205,17 @@ fn merge<T: Clone + PartialEq>(
         }
     }
     merged
+}
+
+/// Returns `other`, updated with whatever `own` has added or removed since `base`.
+fn merge_sets<T: Clone + Ord>(
+    own: &BTreeSet<T>,
+    mut other: BTreeSet<T>,
+    base: &BTreeSet<T>,
+) -> BTreeSet<T> {
+    other.retain(|entry| own.contains(entry) || !base.contains(entry));
+    other.extend(own.difference(base).cloned());
+    other
 }
 
 #[cfg(test)]

@@ -1,16 +1,30 @@
 //! A student's *result*: a report of how they did on each question and [task](crate::lesson::Task).
 
+use itertools::{Itertools, chain};
 use strum::VariantArray;
 
-use super::{FirstAnswer, Help, LessonProgress};
+use super::{ExerciseContents, FirstAnswer, Help, LessonProgress, without_final_punctuation};
 use crate::engine::wording::format_count;
 use crate::lesson::format::{
     ChoiceSpec, Lesson, Page, QuestionSpec, escape_markdown, strip_inline_markdown, strip_markdown,
 };
 
-/// How the student did on a question or a task.
-#[derive(Clone, Copy, PartialEq, Eq, strum::Display, VariantArray)]
-enum ExerciseOutcome {
+/// How the student did on a question or a task. It is displayed as the words of a result, which
+/// scripts read, so those words must not change.
+#[derive(
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Debug,
+    strum::Display,
+    strum::IntoStaticStr,
+    VariantArray,
+)]
+#[expect(missing_docs, reason = "each variant's text describes it")]
+pub enum ExerciseOutcome {
     #[strum(to_string = "right on the first try")]
     Right,
     #[strum(to_string = "wrong on the first try")]
@@ -45,14 +59,52 @@ impl FirstAnswer {
         let Self::Picked { text, was_right } = self else {
             return ExerciseOutcome::AnsweredAfterReveal;
         };
-        let was_picked = |choice: &ChoiceSpec| choice.text.as_str() == text;
-        let is_now_wrong = question.wrong.iter().any(was_picked);
-        if was_picked(&question.right) || *was_right && !is_now_wrong {
+        let choices = || chain([&question.right], &question.wrong);
+        let has_same_words = |choice: &&ChoiceSpec| {
+            without_final_punctuation(&choice.text) == without_final_punctuation(text)
+        };
+        let picked = choices()
+            .find(|choice| choice.text.as_str() == text)
+            .or_else(|| choices().filter(has_same_words).exactly_one().ok());
+        if picked.map_or(*was_right, |choice| *choice == question.right) {
             ExerciseOutcome::Right
         } else {
             ExerciseOutcome::Wrong
         }
     }
+}
+
+/// How the student did on the exercise of one page.
+struct ExerciseResult<'a> {
+    /// The 1-based number of the page.
+    number: usize,
+    page: &'a Page,
+    outcome: ExerciseOutcome,
+    /// The student's first answer, if it was wrong.
+    wrong_answer: Option<String>,
+}
+
+impl ExerciseResult<'_> {
+    /// Returns the outcome, the page's title and any wrong answer, in Markdown.
+    fn describe(&self) -> String {
+        let (outcome, title) = (self.outcome, escape_markdown(&self.page.title));
+        match &self.wrong_answer {
+            Some(answer) => format!("{outcome}: {title} (answered: {answer})"),
+            None => format!("{outcome}: {title}"),
+        }
+    }
+}
+
+/// Returns a line such as "2 tasks: 1 solved without help, 1 skipped", or `None` if `results` is
+/// empty.
+fn totals_line(results: &[ExerciseResult<'_>], singular: &str, plural: &str) -> Option<String> {
+    let describe = |outcome: &ExerciseOutcome| {
+        let count = results.iter().filter(|result| result.outcome == *outcome).count();
+        (count > 0).then(|| format!("{count} {outcome}"))
+    };
+    let counts: Vec<_> = ExerciseOutcome::VARIANTS.iter().filter_map(describe).collect();
+    let total = format_count(results.len(), singular, plural);
+    (!results.is_empty()).then(|| format!("{total}: {}", counts.join(", ")))
 }
 
 /// Reports on how the student did.
@@ -67,7 +119,7 @@ impl LessonProgress {
     /// having the steps shown.
     pub fn is_only_clicked_through(&self, lesson: &Lesson) -> bool {
         use ExerciseOutcome::{AnswerShown, Skipped, SolvedWithSteps, Unsolved};
-        let mut outcomes = lesson.exercises().map(|(_, page)| self.outcome(page));
+        let mut outcomes = self.results(lesson).map(|result| result.outcome);
         self.has_reached_end
             && outcomes.all(|outcome| {
                 matches!(outcome, AnswerShown | Skipped | Unsolved | SolvedWithSteps)
@@ -89,72 +141,65 @@ impl LessonProgress {
     /// count the outcomes of its questions and tasks.
     pub fn result_summary(&self, lesson: &Lesson) -> String {
         let status = if self.is_done(lesson) { "done" } else { "not done" };
-        let pages = lesson.exercises().map(|(_, page)| page);
-        let (tasks, questions): (Vec<_>, Vec<_>) = pages.partition(|page| page.task().is_some());
+        let (tasks, questions): (Vec<_>, Vec<_>) =
+            self.results(lesson).partition(|result| result.page.task().is_some());
         let mut lines = vec![format!("{}: {status}", escape_markdown(&lesson.title))];
-        lines.extend(self.totals_line(&questions, "question", "questions"));
-        lines.extend(self.totals_line(&tasks, "task", "tasks"));
+        lines.extend(totals_line(&questions, "question", "questions"));
+        lines.extend(totals_line(&tasks, "task", "tasks"));
         lines.join("\n\n")
     }
 
     /// Returns `true` if the student has revealed a question's answer without answering it.
     pub fn has_revealed_unanswered_question(&self, lesson: &Lesson) -> bool {
-        lesson.exercises().any(|(_, page)| self.outcome(page) == ExerciseOutcome::AnswerShown)
+        self.results(lesson).any(|result| result.outcome == ExerciseOutcome::AnswerShown)
     }
 
     /// Returns the rest of the result as the screen shows it: one line for each of the
     /// [exercises](Lesson::exercises). The line of an unfinished exercise begins with "TO DO".
     pub fn result_details(&self, lesson: &Lesson) -> Vec<String> {
-        let line = |(number, page): (usize, &Page)| {
-            let mark = if self.outcome(page).is_unfinished() { "TO DO: " } else { "" };
-            format!("{mark}Page {number}, {}", self.describe_exercise(page))
+        let line = |result: ExerciseResult<'_>| {
+            let mark = if result.outcome.is_unfinished() { "TO DO: " } else { "" };
+            format!("{mark}Page {}, {}", result.number, result.describe())
         };
-        lesson.exercises().map(line).collect()
+        self.results(lesson).map(line).collect()
     }
 
     /// Returns the whole result as plain text to hand in. Every line ends with a newline.
     ///
     /// Each exercise has one line, such as "roles/3, skipped: Title". Students with the same
-    /// outcome and answer get identical lines, so a teacher can tally a class with
-    /// `sort | uniq -c`. The lines never contain `"` or `<`, so `grep` can also extract them from a
-    /// CSV or HTML export of the submissions.
+    /// outcome and answer get identical lines. The lines never contain `"` or `<`, so
+    /// `paxoscope tally` and lecturers' scripts can find them in a CSV or HTML file.
     pub fn result_report(&self, lesson: &Lesson) -> String {
         let mut lines = vec![strip_markdown(&self.result_summary(lesson))];
-        for (number, page) in lesson.exercises() {
-            let text = strip_inline_markdown(&self.describe_exercise(page));
+        for result in self.results(lesson) {
+            let text = strip_inline_markdown(&result.describe());
             let text = text.replace('"', "'").replace('<', "‹").replace('\n', " ");
-            lines.push(format!("{}/{number}, {text}", lesson.id));
+            lines.push(format!("{}/{}, {text}", lesson.id, result.number));
         }
         lines.join("\n") + "\n"
     }
 
-    /// Returns the outcome and the title of `page`. If the student's first answer was wrong, the
-    /// text also quotes that answer.
-    fn describe_exercise(&self, page: &Page) -> String {
-        let (outcome, title) = (self.outcome(page), escape_markdown(&page.title));
-        match self.answers.get(page.title.as_str()) {
-            Some(FirstAnswer::Picked { text, .. }) if outcome == ExerciseOutcome::Wrong => {
-                format!("{outcome}: {title} (answered: {text})")
-            }
-            Some(_) | None => format!("{outcome}: {title}"),
-        }
-    }
-
-    /// Returns a line such as "2 tasks: 1 solved without help, 1 skipped", or `None` if `pages` is
-    /// empty.
-    fn totals_line(&self, pages: &[&Page], singular: &str, plural: &str) -> Option<String> {
-        let outcomes: Vec<_> = pages.iter().map(|page| self.outcome(page)).collect();
-        let describe = |outcome: &ExerciseOutcome| {
-            let count = outcomes.iter().filter(|other| *other == outcome).count();
-            (count > 0).then(|| format!("{count} {outcome}"))
-        };
-        let counts: Vec<_> = ExerciseOutcome::VARIANTS.iter().filter_map(describe).collect();
-        let total = format_count(pages.len(), singular, plural);
-        (!pages.is_empty()).then(|| format!("{total}: {}", counts.join(", ")))
-    }
-
     fn unfinished_count(&self, lesson: &Lesson) -> usize {
-        lesson.exercises().filter(|(_, page)| self.outcome(page).is_unfinished()).count()
+        self.results(lesson).filter(|result| result.outcome.is_unfinished()).count()
+    }
+
+    /// Returns the result of each of the [exercises](Lesson::exercises). `lesson` may be another
+    /// version than the one in which this progress was saved.
+    fn results<'a>(
+        &self,
+        lesson: &'a Lesson,
+    ) -> impl Iterator<Item = ExerciseResult<'a>> + use<'a> {
+        let progress = self.matched_to(&ExerciseContents::all_in(lesson));
+        lesson.exercises().map(move |(number, page)| {
+            let outcome = progress.outcome(page);
+            let wrong_answer = match progress.answers.get(page.title.as_str()) {
+                Some(FirstAnswer::Picked { text, .. }) if outcome == ExerciseOutcome::Wrong => {
+                    Some(text.clone())
+                }
+                Some(_) | None => None,
+            };
+            ExerciseResult { number, page, outcome, wrong_answer }
+        })
     }
 
     fn outcome(&self, page: &Page) -> ExerciseOutcome {
@@ -166,12 +211,16 @@ impl LessonProgress {
                 None => ExerciseOutcome::Skipped,
             };
         }
-        match (self.solutions.contains_key(title), self.help.get(title)) {
+        let outdated = || self.outdated_attempts.iter().filter(|attempt| attempt.page == title);
+        let is_solved =
+            self.solutions.contains_key(title) || outdated().any(|attempt| attempt.is_solution);
+        let is_tried = self.attempts.contains_key(title) || outdated().next().is_some();
+        match (is_solved, self.help.get(title)) {
             (true, None) => ExerciseOutcome::SolvedAlone,
             (true, Some(Help::Correction)) => ExerciseOutcome::SolvedAfterMistake,
             (true, Some(Help::Hint)) => ExerciseOutcome::SolvedWithHints,
             (true, Some(Help::Solution)) => ExerciseOutcome::SolvedWithSteps,
-            (false, None) if !self.attempts.contains_key(title) => ExerciseOutcome::Skipped,
+            (false, None) if !is_tried => ExerciseOutcome::Skipped,
             (false, _) => ExerciseOutcome::Unsolved,
         }
     }

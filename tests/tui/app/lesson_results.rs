@@ -21,13 +21,14 @@ use crate::tui::fixtures::{
     LAST_PAGE, QUESTION_PAGE, TASK_PAGE, lessons_to_page_through, sample_lesson, sample_page,
 };
 
-/// Presses `keys`, in which `right` and `wrong` pick a right or a wrong answer, and `solve` solves
-/// the sample lesson's task.
+/// Presses `keys`, in which `right` and `wrong` pick a right or a wrong answer. In the sample
+/// lesson's task, `move` makes a harmless move, and `solve` reaches the goal.
 fn play(tui: &mut Tui, keys: &str) {
     for key in keys.split(' ') {
         match key {
             "right" | "wrong" => tui.press(&digit_of_choice(tui, key == "right")),
             "solve" => tui.apply("deliver L1>A2 p1a"),
+            "move" => tui.apply("deliver L1>A0"),
             _ => tui.press(key),
         };
     }
@@ -52,6 +53,9 @@ fn result_says_how_each_question_and_task_went() {
         (TASK_PAGE, "H H", "solved with steps shown"),
         (TASK_PAGE, "page-down", "solved with steps shown"),
         (TASK_PAGE, "H", "tried but not solved"),
+        (TASK_PAGE, "move z", "tried but not solved"),
+        (TASK_PAGE, "move left", "tried but not solved"),
+        (TASK_PAGE, "z", "skipped"),
         (TASK_PAGE, ">", "skipped"),
     ] {
         let mut tui = sample_page(page);
@@ -239,6 +243,14 @@ fn result_screen_says_how_to_hand_in_an_unsaved_result() {
 }
 
 #[test]
+fn task_that_was_started_over_stays_tried_after_a_restart() {
+    let mut tui = sample_page(TASK_PAGE);
+    play(&mut tui, "move z");
+    let reopened = Session::resume_lesson(&sample_lesson(), tui.app.workspace().library());
+    Tui::of(reopened.unwrap()).does_not_show("has changed").press("end").shows("1 tried but");
+}
+
+#[test]
 fn result_survives_a_restart() {
     let mut tui = sample_page(QUESTION_PAGE);
     play(&mut tui, "wrong > > H end");
@@ -265,6 +277,9 @@ fn answer_is_graded_by_the_lesson_as_it_is_now() {
         // The author corrects the answer key.
         ("Two.", ("Two.", "Three."), "right on the first try: Q"),
         ("Three.", ("Two.", "Three."), "wrong on the first try: Q (answered: Three.)"),
+        ("Two.", ("Two", "Three"), "right on the first try: Q"),
+        ("Three.", ("Two", "Three"), "wrong on the first try: Q (answered: Three.)"),
+        ("Three.", ("Three!", "Three."), "wrong on the first try: Q (answered: Three.)"),
         // A choice is reworded.
         ("Three.", ("3.", "Two."), "right on the first try: Q"),
         ("Two.", ("Three.", "2."), "wrong on the first try: Q (answered: Two.)"),
@@ -411,53 +426,6 @@ fn result_names_the_first_wrong_answer_and_fits_even_if_all_were_wrong() {
             let answer = answer.split_whitespace().collect::<Vec<_>>().join(" ");
             assert!(screen.contains(&format!("(answered: {answer})")), "{screen}");
         }
-    }
-}
-
-/// Returns the result of a student who gives the answer that contains `answer`.
-#[cfg(unix)]
-fn report_after_answering(answer: &str) -> String {
-    let mut tui = Tui::pages(
-        r#"Page(title: "Is 0.0 < 0.1?", kind: Question(ask: "Is it?", right: (text: "Yes", why: "."),
-            wrong: [(text: "No, \"0.1\" is older", why: "."), (text: "No, they tie", why: ".")]))"#,
-    );
-    tui.click_on(answer).press("end");
-    let guide = tui.app.session().unwrap().guide().unwrap();
-    guide.result_report().unwrap()
-}
-
-#[cfg(unix)]
-#[test]
-fn shell_command_in_the_teaching_guide_counts_results_in_plain_text_csv_and_html() {
-    let guide = std::fs::read_to_string("docs/homework.md").unwrap();
-    let command = guide.lines().find(|line| line.ends_with("uniq -c")).unwrap();
-    let reports = ["Yes", "older", "older", "tie"].map(report_after_answering);
-    let in_csv = |text: &str| format!("\"12/27/2026, 10:00\",\"{}\",Ann\r\n", text.trim());
-    let formats: [&dyn Fn(&str) -> String; 4] =
-        [&|text| text.to_owned(), &|text| text.replace('\n', "\r\n"), &in_csv, &|text| {
-            format!("<p>{}</p>", text.trim().replace('\n', "<br>"))
-        }];
-    for format in formats {
-        let dir = tempfile::tempdir().unwrap();
-        let results = dir.path().join("results");
-        // Moodle's archive of submissions has a folder for each student.
-        let student_folder = results.join("Ann Lee");
-        std::fs::create_dir_all(&student_folder).unwrap();
-        let texts = reports.each_ref().map(|report| format(report));
-        std::fs::write(student_folder.join("first"), &texts[0]).unwrap();
-        std::fs::write(results.join("others"), texts[1..].concat()).unwrap();
-
-        let mut shell = std::process::Command::new("sh");
-        let output = shell.args(["-c", command]).current_dir(&dir).output();
-        let output = String::from_utf8(output.unwrap().stdout).unwrap();
-        let mut lines: Vec<_> = output.lines().map(str::trim_start).collect();
-        lines.sort_unstable();
-        let expected = [
-            "1 test/1, right on the first try: Is 0.0 ‹ 0.1?",
-            "1 test/1, wrong on the first try: Is 0.0 ‹ 0.1? (answered: No, they tie)",
-            "2 test/1, wrong on the first try: Is 0.0 ‹ 0.1? (answered: No, '0.1' is older)",
-        ];
-        assert_eq!(lines, expected, "{texts:?}");
     }
 }
 

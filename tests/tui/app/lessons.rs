@@ -389,18 +389,13 @@ fn attempt_that_no_longer_replays_is_set_aside_before_a_new_one_replaces_it() {
 }
 
 #[test]
-fn solution_that_misses_the_goal_or_has_lost_its_page_is_set_aside() {
-    let start = sample_page(TASK_PAGE).saved_progress();
-    let lines = vec!["deliver L1>A0".to_owned()];
-    for page in [start.page.as_str(), "A deleted page"] {
-        let mut progress = start.clone();
-        progress.solutions.insert(page.to_owned(), lines.clone());
-        let saved = reopen(progress).shows(page).press(">").saved_progress();
-        assert!(saved.solutions.is_empty());
-        let outdated =
-            SavedAttempt { page: page.to_owned(), actions: lines.clone(), is_solution: true };
-        assert_eq!(saved.outdated_attempts, [outdated].into());
-    }
+fn solution_that_misses_the_goal_is_kept_as_outdated() {
+    let mut progress = sample_page(TASK_PAGE).saved_progress();
+    let (page, actions) = (progress.page.clone(), vec!["deliver L1>A0".to_owned()]);
+    progress.solutions.insert(page.clone(), actions.clone());
+    let saved = reopen(progress).shows(&page).press(">").saved_progress();
+    assert!(saved.solutions.is_empty());
+    assert_eq!(saved.outdated_attempts, [SavedAttempt { page, actions, is_solution: true }].into());
 }
 
 #[test]

@@ -4,6 +4,7 @@ mod built_in_lessons;
 mod clicker_in_tasks;
 mod command_names;
 mod counterexamples;
+mod edited_lessons;
 mod exit_and_help_keys;
 mod faq;
 mod faults;

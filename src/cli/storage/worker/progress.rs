@@ -60,12 +60,13 @@ impl Worker {
         let Some(on_disk) = self.read_progress_or_back_up(path)? else {
             return self.replace_file(path, &our_progress.to_ron());
         };
-        let merged = match self.baselines.get(key) {
-            Some(SaveData::LessonProgress(baseline)) => our_progress.merged_with(on_disk, baseline),
-            Some(SaveData::Run(..)) | None => {
-                our_progress.merged_with(on_disk, &LessonProgress::default())
-            }
+        // The other window may have another version of the lesson.
+        let exercises = &our_progress.exercises;
+        let baseline = match self.baselines.get(key) {
+            Some(SaveData::LessonProgress(baseline)) => baseline.matched_to(exercises),
+            Some(SaveData::Run(..)) | None => LessonProgress::default(),
         };
+        let merged = our_progress.merged_with(on_disk.matched_to(exercises), &baseline);
         self.replace_file(path, &merged.to_ron())?;
         if merged != *our_progress {
             // The merge added another window's work, which the app doesn't have yet. Mark the file

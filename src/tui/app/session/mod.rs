@@ -93,7 +93,7 @@ pub(super) enum Revision {
     /// need to be saved.
     SameAsFile,
     /// The progress in a lesson, which is small enough to be compared as a whole.
-    Lesson(LessonProgress),
+    Lesson(Box<LessonProgress>),
 }
 
 /// Creating a session.
@@ -379,7 +379,7 @@ impl Session {
         match &self.mode {
             Mode::FreePlay(play) if play.is_same_as_its_file() => Revision::SameAsFile,
             Mode::FreePlay(play) => Revision::Run(play.run().revision(), play.title().to_owned()),
-            Mode::Guided(guide) => Revision::Lesson(guide.progress()),
+            Mode::Guided(guide) => Revision::Lesson(Box::new(guide.progress())),
         }
     }
 

@@ -564,7 +564,7 @@ impl Guide {
             page: own.page.clone(),
             page_number: own.page_number,
             frame: own.frame,
-            ..saved.clone()
+            ..saved.matched_to(&own.exercises)
         };
         let has_changed = adopted != own;
         if has_changed {
@@ -581,7 +581,7 @@ impl Guide {
         self.go_to_frame(0);
     }
 
-    /// Returns the titles of the pages whose work [`Self::restore`] has set aside.
+    /// Returns the titles of the pages whose steps [`Self::restore`] couldn't replay.
     pub(crate) const fn newly_outdated_pages(&self) -> &BTreeSet<String> {
         self.work.newly_outdated_pages()
     }

@@ -4,15 +4,15 @@
 //!
 //! A run is saved as lines of actions, which are replayed when the lesson opens. If the lesson has
 //! been edited so that those actions no longer fit the task, the work is *outdated*. Outdated work
-//! is set aside: it stays in the saved progress, but is not shown.
+//! stays in the saved progress and counts in the result, but its steps are not shown.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crate::engine::timeline::RunTree;
 use crate::lesson::{
-    FirstAnswer, Help, LessonFrame, LessonProgress, QuizChoice, SavedAttempt,
-    frames_for_student_solution,
+    ExerciseContents, ExerciseWork, ExercisesByTitle, FirstAnswer, Help, LessonFrame,
+    LessonProgress, QuizChoice, SavedAttempt, frames_for_student_solution,
 };
 
 /// The student's answers, attempts and solutions. Frames are identified by index.
@@ -31,13 +31,16 @@ pub(super) struct StudentWork {
     /// The most revealing kind of help that the student has had on each page, by title.
     help: BTreeMap<String, Help>,
     outdated_attempts: BTreeSet<SavedAttempt>,
-    /// The titles of the pages whose work was set aside when the lesson was opened.
+    /// The titles of the pages whose work became outdated when the lesson was opened.
     newly_outdated_pages: BTreeSet<String>,
+    exercises: ExercisesByTitle,
+    set_aside: BTreeSet<ExerciseWork>,
 }
 
 impl StudentWork {
     pub(super) fn new(frames: Vec<LessonFrame>) -> Self {
-        Self { frames, ..Self::default() }
+        let exercises = ExerciseContents::all_in(&frames[0].lesson);
+        Self { frames, exercises, ..Self::default() }
     }
 
     /// Returns the frames as the author wrote them.
@@ -53,10 +56,12 @@ impl StudentWork {
         *self = Self::new(std::mem::take(&mut self.frames));
     }
 
-    /// Replaces the student's work with the work in `saved`, and sets aside whatever is outdated.
-    /// Work that was set aside earlier is tried again, but never overwrites newer work.
+    /// Replaces the student's work with the work in `saved`, which may come from another version of
+    /// the lesson. Work that was outdated earlier is tried again, but never overwrites newer work.
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
         self.clear();
+        let saved = saved.matched_to(&self.exercises);
+        self.set_aside = saved.set_aside;
         self.answers.clone_from(&saved.answers);
         self.help.clone_from(&saved.help);
         // Solutions come first, because `set_solution` overwrites the task's attempt.
@@ -65,7 +70,8 @@ impl StudentWork {
                 let work =
                     SavedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
                 if !self.try_restore(&work) {
-                    self.newly_outdated_pages.insert(page.clone());
+                    // Say nothing about a hidden task, whose steps may well still work.
+                    self.newly_outdated_pages.extend(self.task_frame(page).map(|_| page.clone()));
                     self.outdated_attempts.insert(work);
                 }
             }
@@ -87,11 +93,9 @@ impl StudentWork {
         let Some((index, run)) = self.replay(&work.page, &work.actions) else {
             return false;
         };
-        let has_steps = |attempt| self.title_and_action_lines(index, attempt).is_some();
-        let has_attempt = self.attempts.get(&index).is_some_and(has_steps);
         match (work.is_solution, self.is_solved(index, &run)) {
             (true, true) if self.solution(index).is_none() => self.set_solution(index, run),
-            (false, false) if !has_attempt => self.set_attempt(index, run),
+            (false, false) if !self.has_steps_in_task(index) => self.set_attempt(index, run),
             _ => return false,
         }
         true
@@ -100,15 +104,19 @@ impl StudentWork {
     /// Applies the action `lines` to the task on the page titled `page`. Returns the task's frame
     /// and the resulting run.
     fn replay(&self, page: &str, lines: &[String]) -> Option<(usize, RunTree)> {
-        let is_task = |frame: &LessonFrame| {
-            frame.task().is_some() && frame.page_spec().title.as_str() == page
-        };
-        let index = self.frames.iter().position(is_task)?;
+        let index = self.task_frame(page)?;
         let mut run = self.frames[index].run.clone();
         for line in lines {
             run.apply_line(line).ok()?;
         }
         Some((index, run))
+    }
+
+    /// Returns the frame that poses the task on the page titled `page`.
+    fn task_frame(&self, page: &str) -> Option<usize> {
+        self.frames
+            .iter()
+            .position(|frame| frame.task().is_some() && frame.page_spec().title.as_str() == page)
     }
 
     fn is_solved(&self, index: usize, run: &RunTree) -> bool {
@@ -126,26 +134,32 @@ impl StudentWork {
             solutions: self
                 .solutions
                 .iter()
-                .filter_map(|(task, frames)| self.title_and_action_lines(*task, &frames[0].run))
+                .map(|(task, frames)| self.title_and_action_lines(*task, &frames[0].run))
                 .collect(),
+            // An attempt without steps is saved too, because it shows that the task was tried. A
+            // solved task doesn't need that.
             attempts: self
                 .attempts
                 .iter()
-                .filter_map(|(task, run)| self.title_and_action_lines(*task, run))
+                .filter(|(task, _)| {
+                    self.has_steps_in_task(**task) || self.solution(**task).is_none()
+                })
+                .map(|(task, run)| self.title_and_action_lines(*task, run))
                 .collect(),
             answers: self.answers.clone(),
             help: self.help.clone(),
             outdated_attempts: self.outdated_attempts.clone(),
+            exercises: self.exercises.clone(),
+            set_aside: self.set_aside.clone(),
             ..LessonProgress::default()
         }
     }
 
     /// Returns the title of the task on frame `index`, and the student's steps in `run` as lines of
-    /// actions. Returns `None` if the student has taken no steps.
-    fn title_and_action_lines(&self, index: usize, run: &RunTree) -> Option<(String, Vec<String>)> {
+    /// actions.
+    fn title_and_action_lines(&self, index: usize, run: &RunTree) -> (String, Vec<String>) {
         let frame = &self.frames[index];
-        let lines = run.action_lines_after_step(frame.run.step_number());
-        (!lines.is_empty()).then(|| (frame.page_spec().title.to_string(), lines))
+        (frame.page_spec().title.to_string(), run.action_lines_after_step(frame.run.step_number()))
     }
 
     /// Returns frame `index`. After a solved task, the frame shows the student's own solution.
@@ -187,7 +201,8 @@ impl StudentWork {
     /// Records that the student got `help` on frame `index`, unless they have solved its task.
     pub(super) fn record_help(&mut self, index: usize, help: Help) {
         let title = self.frames[index].page_spec().title.to_string();
-        if !self.solutions.contains_key(&index) {
+        let solves_task = |attempt: &SavedAttempt| attempt.is_solution && attempt.page == title;
+        if !self.solutions.contains_key(&index) && !self.outdated_attempts.iter().any(solves_task) {
             let greatest_help = self.help.entry(title).or_insert(help);
             *greatest_help = help.max(*greatest_help);
         }
