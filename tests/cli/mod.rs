@@ -13,6 +13,7 @@ mod new_lesson;
 mod plain;
 mod saving;
 mod simulate;
+mod tally;
 #[cfg(unix)]
 mod terminal;
 mod user_guide;

@@ -281,21 +281,6 @@ fn rust_program_in_the_guide_is_the_election_example() {
     assert_eq!(programs, [read("examples/election.rs")]);
 }
 
-#[cfg(unix)]
-#[test]
-fn documented_count_of_results_passes_on_no_control_characters() {
-    let dir = tempdir().unwrap();
-    let line = "roles/6, wrong on the first try: Who is active?";
-    let results = ["\n", "\r\n", "<br>", "\x1b[2J\n"].map(|ending| format!("{line}{ending}"));
-    fs::create_dir(dir.path().join("results")).unwrap();
-    fs::write(dir.path().join("results/all.txt"), results.concat()).unwrap();
-    let guide = read("docs/homework.md");
-    let command = guide.lines().find(|line| line.starts_with("grep ")).unwrap();
-    let output =
-        std::process::Command::new("sh").args(["-c", command]).current_dir(&dir).output().unwrap();
-    assert_eq!(String::from_utf8_lossy(&output.stdout).trim(), format!("4 {line}"));
-}
-
 #[test]
 fn model_checker_gives_the_documented_verdicts() {
     let blocks = blocks_in_language("text");

@@ -9,3 +9,4 @@ pub(super) mod interactive;
 pub(super) mod new_lesson;
 pub(super) mod simulate;
 pub(super) mod speaker_notes;
+pub(super) mod tally;

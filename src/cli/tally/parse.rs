@@ -1,0 +1,123 @@
+//! Finds the lines of students' [results](crate::lesson::LessonProgress::result_report) in a text.
+//!
+//! ```text
+//! roles/6, wrong on the first try: Who knows? (answered: A2, which cast the second vote)
+//! └──────────── head ────────────┘ └───────────────────── tail ────────────────────────┘
+//! ```
+//!
+//! On its way to the lecturer, a line may have been wrapped, quoted in an email, or put in a CSV or
+//! HTML file. So we look for heads anywhere, and treat all whitespace alike. A tail runs up to the
+//! next head, and may therefore end with other text, such as a signature.
+
+use itertools::Itertools;
+use strum::VariantArray;
+
+use crate::engine::syntax::is_unprintable;
+use crate::lesson::ExerciseOutcome;
+
+/// One student's line for one question or task.
+pub(super) struct ResultLine {
+    pub(super) head: Head,
+    /// The page's title. It is incomplete if the line was wrapped, so it can't identify the page.
+    pub(super) title: String,
+    /// The student's first answer, if it was wrong and the line still has it.
+    pub(super) wrong_answer: Option<String>,
+}
+
+/// The part of a [`ResultLine`] before the page's title.
+pub(super) struct Head {
+    /// The lesson's id.
+    pub(super) lesson: String,
+    /// The 1-based number of the page.
+    pub(super) page: usize,
+    pub(super) outcome: ExerciseOutcome,
+}
+
+/// Returns the lines of all the results in `text`, in order.
+pub(super) fn result_lines(text: &str) -> Vec<ResultLine> {
+    let text = plain_text(text);
+    let mut lines = Vec::new();
+    // Go backward, because the start of each head is the end of the tail before it.
+    let mut remaining = text.as_str();
+    for (slash, _) in text.rmatch_indices('/') {
+        let before_id = text[..slash].trim_end_matches(is_part_of_id);
+        if let Some((head, tail)) = parse_head(&remaining[before_id.len()..]) {
+            lines.push(parse_tail(head, tail));
+            remaining = before_id;
+        }
+    }
+    lines.reverse();
+    lines
+}
+
+/// Removes HTML markup, an email's `>` marks and unprintable characters from `text`. A result
+/// contains no `<`, so this can't harm one that was saved as plain text.
+fn plain_text(text: &str) -> String {
+    let mut pieces = text.split('<');
+    let mut without_tags = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let is_tag = piece.starts_with(|char: char| char.is_ascii_alphabetic() || char == '/');
+        let after_tag = piece.split_once('>').filter(|_| is_tag).map(|(_, rest)| rest);
+        without_tags.extend(["\n", after_tag.unwrap_or(piece)]);
+    }
+    let mut decoded = html_escape::decode_html_entities(&without_tags).into_owned();
+    decoded.retain(|char| char.is_whitespace() || !is_unprintable(char));
+    // A result contains no `"` either. In a CSV file, that character ends a cell.
+    let lines = decoded.split(['\n', '\r', '"']);
+    lines
+        .map(|line| line.trim_start_matches(|char: char| char == '>' || char.is_whitespace()))
+        .join("\n")
+}
+
+fn is_part_of_id(char: char) -> bool {
+    char.is_ascii_alphanumeric() || char == '-'
+}
+
+/// Parses the head at the start of `text`, and also returns the text after it.
+fn parse_head(text: &str) -> Option<(Head, &str)> {
+    let (lesson, rest) = text.split_once('/').filter(|(lesson, _)| !lesson.is_empty())?;
+    let (page, rest) = rest.split_at(rest.find(|char: char| !char.is_ascii_digit())?);
+    let (page, rest) = (page.parse().ok()?, strip_words(rest, ",")?);
+    ExerciseOutcome::VARIANTS.iter().find_map(|&outcome| {
+        let tail = strip_words(strip_words(rest, outcome.into())?, ":")?;
+        Some((Head { lesson: lesson.to_ascii_lowercase(), page, outcome }, tail))
+    })
+}
+
+/// Removes `words` from the start of `text`, however they are spaced there.
+fn strip_words<'a>(text: &'a str, words: &str) -> Option<&'a str> {
+    words.split(' ').try_fold(text, |rest, word| rest.trim_start().strip_prefix(word))
+}
+
+fn parse_tail(head: Head, tail: &str) -> ResultLine {
+    let (title, answer) = match tail.split_once("(answered:") {
+        Some((title, rest)) if head.outcome == ExerciseOutcome::Wrong => (title, answer_in(rest)),
+        Some(_) | None => (tail, None),
+    };
+    let title = title.trim_start().lines().next().unwrap_or_default();
+    ResultLine {
+        head,
+        title: with_single_spaces(title),
+        wrong_answer: answer.map(with_single_spaces),
+    }
+}
+
+/// Returns the answer at the start of `text`, which follows "(answered:".
+///
+/// The answer may have parentheses of its own. In a result as we wrote it, the final `)` ends the
+/// line. A wrapped line can also end in a `)` of the answer, but that one closes an inner `(`.
+fn answer_in(text: &str) -> Option<&str> {
+    let mut depth = 1_isize;
+    let closers = text.match_indices(['(', ')']).filter_map(|(index, parenthesis)| {
+        depth += if parenthesis == "(" { 1 } else { -1 };
+        let mut whitespace = text[index + 1..].chars().take_while(|char| *char != '\n');
+        (parenthesis == ")").then(|| (depth <= 0, whitespace.all(char::is_whitespace), index))
+    });
+    let (_, _, end) =
+        closers.min_by_key(|&(is_outermost, ends_line, _)| (!is_outermost, !ends_line))?;
+    Some(&text[..end])
+}
+
+fn with_single_spaces(text: &str) -> String {
+    text.split_whitespace().join(" ")
+}
