@@ -10,6 +10,7 @@
 //! brings the crash back.
 
 use indexmap::IndexSet;
+use rustc_hash::FxBuildHasher;
 
 use super::cursor_tree::{ROOT, TreeNodeId};
 use super::run_tree::{RunTree, UndoGroupPosition};
@@ -129,22 +130,23 @@ impl RunTree {
         self.undone_change.is_some()
     }
 
-    /// Returns the nodes that have a caption, and all their ancestors.
+    /// Returns the nodes that have a caption, and all their ancestors. The captions are visited in
+    /// the order in which they were added, and a node always comes before its descendants.
     pub(crate) fn nodes_up_to_captions(&self) -> impl Iterator<Item = TreeNodeId> {
-        self.captions.keys().flat_map(|&node| self.nodes.ancestors(node))
+        let mut nodes = IndexSet::<_, FxBuildHasher>::default();
+        for &node in self.captions.keys() {
+            let unlisted = self.nodes.ancestors(node).take_while(|node| !nodes.contains(node));
+            let path: Vec<_> = unlisted.collect();
+            nodes.extend(path.into_iter().rev());
+        }
+        nodes.into_iter()
     }
 
     /// Returns the nodes that have a caption, on all branches, in the order in which the captions
     /// were added. As an exception, a node always comes before its descendants, so the captions
     /// along one branch are in the order of their steps.
     pub fn captioned_nodes(&self) -> impl Iterator<Item = TreeNodeId> {
-        let mut nodes = IndexSet::new();
-        for &node in self.captions.keys() {
-            let mut path: Vec<_> = self.nodes.ancestors(node).collect();
-            path.retain(|node| self.captions.contains_key(node));
-            nodes.extend(path.into_iter().rev());
-        }
-        nodes.into_iter()
+        self.nodes_up_to_captions().filter(|node| self.captions.contains_key(node))
     }
 }
 

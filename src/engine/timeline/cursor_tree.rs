@@ -16,6 +16,9 @@ struct Entry<T> {
     value: T,
     /// The root is its own parent.
     parent: TreeNodeId,
+    /// An ancestor that [`Tree::ancestor_at`] can skip to. The distances form a skew-binary number
+    /// system, so a search for any ancestor takes logarithmic time.
+    jump_pointer: TreeNodeId,
     /// In creation order.
     children: Vec<TreeNodeId>,
     /// The child that a redo moves to, which is the most recently visited one. `None` if the branch
@@ -38,15 +41,15 @@ pub(super) struct Tree<T: Clone> {
 }
 
 impl<T> Entry<T> {
-    fn leaf(value: T, parent: TreeNodeId, depth: u32) -> Self {
-        Self { value, parent, children: Vec::new(), redo_child: None, depth }
+    fn leaf(value: T, parent: TreeNodeId, jump_pointer: TreeNodeId, depth: u32) -> Self {
+        Self { value, parent, jump_pointer, children: Vec::new(), redo_child: None, depth }
     }
 }
 
 impl<T: Clone> Tree<T> {
     pub(super) fn new(root: T) -> Self {
         Self {
-            entries: Vector::unit(Entry::leaf(root, ROOT, 0)),
+            entries: Vector::unit(Entry::leaf(root, ROOT, ROOT, 0)),
             cursor: ROOT,
             branch: vec![ROOT],
             revision: 0,
@@ -109,8 +112,21 @@ impl<T: Clone> Tree<T> {
     }
 
     /// Returns the ancestor of `node` at `depth`, or `node` itself if its depth is at most `depth`.
-    pub(super) fn ancestor_at(&self, node: TreeNodeId, depth: u32) -> TreeNodeId {
-        self.ancestors(node).find(|&id| self.depth(id) <= depth).unwrap_or(ROOT)
+    pub(super) fn ancestor_at(&self, mut node: TreeNodeId, depth: u32) -> TreeNodeId {
+        while self.depth(node) > depth {
+            let Entry { parent, jump_pointer, .. } = self.entries[node.0];
+            node = if self.depth(jump_pointer) >= depth { jump_pointer } else { parent };
+        }
+        node
+    }
+
+    /// Returns the jump pointer for a new child of `parent`. If the next two jumps from `parent` are
+    /// equally long, the child's pointer spans both. Otherwise it points to `parent`.
+    fn jump_pointer_below(&self, parent: TreeNodeId) -> TreeNodeId {
+        let first = self.entries[parent.0].jump_pointer;
+        let second = self.entries[first.0].jump_pointer;
+        let distance = |from, to| self.depth(from) - self.depth(to);
+        if distance(parent, first) == distance(first, second) { second } else { parent }
     }
 
     /// Returns the path from the root to `node`, keeping only the nodes deeper than `depth`.
@@ -130,7 +146,8 @@ impl<T: Clone> Tree<T> {
     pub(super) fn push_child(&mut self, value: T) -> TreeNodeId {
         let (parent, child) = (self.cursor, self.next_id());
         let depth = self.depth(parent) + 1;
-        self.entries.push_back(Entry::leaf(value, parent, depth));
+        let jump_pointer = self.jump_pointer_below(parent);
+        self.entries.push_back(Entry::leaf(value, parent, jump_pointer, depth));
         self.entries[parent.0].children.push(child);
         child
     }
