@@ -87,6 +87,10 @@ impl ProtocolContext {
         }
         self.commands.push_back(command);
         self.ids_by_name.insert(name, id);
+        // Discard the used names at the front, so that naming the next command needn't skip them.
+        while self.preferred_names.front().is_some_and(|&name| !self.is_name_free(name)) {
+            self.preferred_names.pop_front();
+        }
         while !self.is_name_free(CommandName::letters(self.next_letter_index)) {
             self.next_letter_index += 1;
         }
