@@ -89,22 +89,25 @@ impl Digits {
 
     /// Keeps only the `messages` that may have a digit of their own.
     fn retain_eligible(&self, messages: &mut Vec<(&Arc<Envelope>, bool)>) {
+        let mut is_eligible = vec![true; messages.len()];
         let mut bundles = FxHashMap::default();
-        for &(envelope, _) in messages.iter() {
-            if let Some(bundle) = Bundle::of(envelope) {
-                let (_oldest, size) = bundles.entry(bundle).or_insert((envelope, 0));
-                *size += 1;
+        for (index, &(envelope, is_new)) in messages.iter().enumerate() {
+            let Some(bundle) = Bundle::of(envelope) else {
+                continue;
+            };
+            let (size, index_of_second) = bundles.entry(bundle).or_insert((0, 0));
+            *size += 1;
+            match *size {
+                1 => {}
+                2 => {
+                    *index_of_second = index;
+                    is_eligible[index] = is_new || self.has_digit(envelope);
+                }
+                _ => (is_eligible[*index_of_second], is_eligible[index]) = (false, false),
             }
         }
-        messages.retain(|&(envelope, is_new)| {
-            let Some(bundle) = Bundle::of(envelope) else {
-                return true;
-            };
-            let (oldest, size) = bundles[&bundle];
-            let is_new_in_pair = size == 2 && is_new;
-            let keeps_digit_in_pair = size == 2 && self.has_digit(envelope);
-            envelope == oldest || is_new_in_pair || keeps_digit_in_pair
-        });
+        let mut is_eligible = is_eligible.into_iter();
+        messages.retain(|_| is_eligible.next() == Some(true));
     }
 
     /// Returns the message that takes over the digit of `old_owner`.
