@@ -25,6 +25,9 @@ use crate::tui::widgets::{DiagramTooLong, DisplayOptions, MIN_SCREEN_SIZE, Seque
 /// The largest `--size`, in columns and rows.
 const MAX_SCREEN_SIZE: (u16, u16) = (500, 200);
 
+/// The maximum number of cells in all the frames of an animation. The frames are all kept in memory.
+const MAX_ANIMATION_CELLS: usize = 10_000_000;
+
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Scenario, saved run, lesson, or page such as slides/31; `-` reads standard input
@@ -91,6 +94,12 @@ enum ExportError {
     InvalidSize,
     #[error("--end-step creates an animation, which requires --format svg")]
     AnimationNeedsSvg,
+    #[error(
+        "an animation can have {} million cells, which is at most {max_frames} frames of this \
+         size; choose a lower --end-step or a smaller --size",
+        MAX_ANIMATION_CELLS / 1_000_000
+    )]
+    AnimationTooLong { max_frames: usize },
     #[error("--end-step must not be less than --step")]
     EndBeforeStart,
     #[error("there is no step {step}: the last step is {last}")]
@@ -263,6 +272,11 @@ fn render_positions(
     display: DisplayOptions,
     positions: RangeInclusive<usize>,
 ) -> Result<Vec<Buffer>, ExportError> {
+    let (columns, rows) = args.size.unwrap_or(widgets::STANDARD_SCREEN_SIZE);
+    let max_frames = MAX_ANIMATION_CELLS / (usize::from(columns) * usize::from(rows));
+    if positions.end() - positions.start() >= max_frames {
+        return Err(ExportError::AnimationTooLong { max_frames });
+    }
     let mut figures = Vec::new();
     for position in positions {
         app.seek(position);
