@@ -17,6 +17,7 @@ mod frames;
 mod progress;
 mod recording;
 mod shown_run;
+mod size;
 mod task;
 mod task_rules;
 mod timed_part;
@@ -27,7 +28,8 @@ pub use built_in::{
     pseudocode_with_lesson_links, split_page_suffix,
 };
 pub use frames::{
-    FrameKind, LessonFrame, QuizChoice, frames_for_page, frames_for_student_solution, lesson_frames,
+    FrameKind, LessonFrame, QuizChoice, frames_for_page, frames_for_student_solution,
+    lesson_frames, sample_for_layout,
 };
 pub use progress::{
     ExerciseContents, ExerciseOutcome, ExerciseWork, ExercisesByTitle, FirstAnswer, Help,
@@ -35,6 +37,7 @@ pub use progress::{
 };
 pub use recording::Recording;
 pub use shown_run::{PlottedRun, ShownRun};
+pub use size::LessonSize;
 pub use task::Task;
 pub use task_rules::{ActionNotAllowed, check_restarts_only_crashed};
 pub use timed_part::TimedPart;

@@ -16,8 +16,9 @@ use crate::engine::syntax::{
     FieldError, FieldPath, format_action, format_predicate, parse_actions,
 };
 use crate::engine::timeline::RunTree;
-use crate::engine::wording::join_with_and;
+use crate::engine::wording::{join_with_and, truncate};
 
+const MAX_QUOTED_LINE_WIDTH: usize = 100;
 const MAX_TASK_STEPS: usize = 1000;
 pub(super) const MAX_SEARCH_STATES: usize = 200_000;
 
@@ -142,7 +143,7 @@ pub fn check_restarts_only_crashed(action: &Action, world: &World) -> Result<(),
     }
 }
 
-/// Applies the author's solution of `task` to a copy of `start`.
+/// Applies the author's solution of `task` to `run`.
 ///
 /// # Errors
 ///
@@ -151,15 +152,14 @@ pub fn check_restarts_only_crashed(action: &Action, world: &World) -> Result<(),
 pub(super) fn replay_solution(
     path: &FieldPath,
     task: &TaskSpec,
-    start: &RunTree,
-) -> Result<RunTree, FieldError> {
+    run: &mut RunTree,
+) -> Result<(), FieldError> {
     let end_condition = task.end_condition();
     let goal_error = |problem: &str| {
         let field = if task.has_impossible_goal() { "ends" } else { "goal" };
         let goal = format_predicate(end_condition);
         path.join_field(field).error(format!("the goal {goal} {problem}"))
     };
-    let mut run = start.clone();
     let mut kinds_so_far = Vec::new();
     let mut previous_action = String::new();
     if end_condition.holds(run.state()) {
@@ -168,7 +168,7 @@ pub(super) fn replay_solution(
     for (index, line) in task.solution.iter().enumerate() {
         let number = index + 1;
         let step_error = |error: &dyn Display| {
-            let message = format!("solution step {number}, `{line}`: {error}");
+            let message = format!("solution step {number}, `{}`: {error}", shorten_line(line));
             path.join_field("solution").join_index(index).error(message)
         };
         for action in parse_actions(line, run.world()).map_err(|error| step_error(&error))? {
@@ -193,7 +193,12 @@ pub(super) fn replay_solution(
     if !end_condition.holds(run.state()) {
         return Err(goal_error(&describe_missed_goal(end_condition, run.state())));
     }
-    Ok(run)
+    Ok(())
+}
+
+/// Truncates a `line` of actions for an error message, so that the reason after it stays visible.
+pub(super) fn shorten_line(line: &str) -> String {
+    truncate(line, MAX_QUOTED_LINE_WIDTH)
 }
 
 /// Returns the last part of the error message for a solution that misses its `goal`. `state` is the

@@ -83,7 +83,7 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
             "many actions",
             lesson(&format!(
                 "Page(title: \"T\", say: \"S.\", kind: Walkthrough(actions: [{}]))",
-                "\"crash A0; restart A0\",".repeat(500)
+                "\"crash A0; restart A0\",".repeat(450)
             )),
             "too long in total",
         ),

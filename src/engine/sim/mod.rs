@@ -28,6 +28,8 @@ mod process;
 mod progress;
 pub mod rng;
 mod setup;
+mod size;
+mod size_limit;
 mod step;
 mod timed;
 mod when_idle;
@@ -53,6 +55,7 @@ pub use progress::{NewCommandBlocker, ProgressVerdict, Repair};
 pub use setup::{
     ClientRequest, CommandArgument, DirectProposal, InvalidReconfiguration, Setup, SetupError,
 };
+pub use size_limit::SizeLimit;
 pub use step::{State, Step};
 pub use timed::{
     BackOff, Clock, FailureDetector, InvalidTiming, Measurement, Measurements, Metrics,
@@ -63,12 +66,15 @@ pub use world::{AcceptorStatus, MembershipChange, NotEnabled, World};
 
 // Public only for the application and its tests.
 #[doc(hidden)]
+pub use size::RunSize;
+#[doc(hidden)]
 pub use timed::{PlotQuantity, TimeAxisMark};
 
 pub(crate) use fields::recent_process_fields;
 pub(crate) use invariants::{violates_agreement, violates_agreement_in};
 pub(crate) use predicate::message_tokens;
 pub(crate) use preemption::{in_order_to_ask, pick_rival};
+pub(crate) use size::{FileBudget, Metered, SizeMeter};
 pub(crate) use when_idle::{
     SkippedTimeout, action_when_nothing_is_deliverable, election_step_if_leaderless,
 };

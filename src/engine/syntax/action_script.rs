@@ -9,7 +9,7 @@ use super::error::{ActionError, quote_user_input};
 use super::lexer::{Lexer, parse_existing_node};
 use super::message_description::WHY_LOST;
 use crate::engine::protocol::{AcceptorId, LeaderId, Message, ProcessId, Slot};
-use crate::engine::sim::{Action, Envelope, Event, Step, World};
+use crate::engine::sim::{Action, Envelope, Event, RunSize, SizeMeter, Step, World};
 
 /// The number of steps after which `deliver all` fails. Some runs never settle, such as a run with
 /// dueling leaders.
@@ -26,14 +26,15 @@ const MAX_DELIVER_ALL_STEPS: usize = 2000;
 /// # Errors
 ///
 /// Returns an [`ActionError`] if `text` has no statement, or if any statement is malformed or not
-/// enabled when its turn comes.
+/// enabled when its turn comes. Also fails if the actions wouldn't fit in one run.
 pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionError> {
     let mut statements: Vec<&str> = text.split([';', '\n', '\r']).map(str::trim).collect();
     statements.retain(|statement| !statement.is_empty());
     if statements.is_empty() {
         return parse_action("", world).map(|action| vec![action]);
     }
-    let mut dry_run = DryRun { world: world.clone(), actions: Vec::new() };
+    let mut dry_run =
+        DryRun { world: world.clone(), actions: Vec::new(), meter: SizeMeter::default() };
     for statement in &statements {
         dry_run.run_statement(statement).map_err(|mut error| {
             if statements.len() > 1 {
@@ -111,6 +112,7 @@ impl PhaseFilter {
 struct DryRun {
     world: World,
     actions: Vec<Action>,
+    meter: SizeMeter,
 }
 
 impl DryRun {
@@ -143,7 +145,9 @@ impl DryRun {
 
     /// Applies and records `action`.
     fn apply(&mut self, action: Action) -> Result<Vec<Event>, ActionError> {
+        self.meter.check_room().map_err(ActionError::new)?;
         let events = self.world.apply(&action).map_err(ActionError::new)?;
+        self.meter.add_step(RunSize::of_step(&events, &self.world));
         self.actions.push(action);
         Ok(events)
     }

@@ -22,6 +22,9 @@ use super::ron_file::{FormatVersion, parse_ron, ron_options};
 use crate::engine::protocol::{Cluster, CommandName, ProtocolOptions};
 use crate::engine::sim::{ClientRequest, Setup, TimingSetting, World};
 
+/// The maximum length of a `names` list. It allows a name for every command of the longest run.
+const MAX_NAMES: usize = 25_000;
+
 /// A parsed scenario file.
 ///
 /// Its actions are still text, because the meaning of `deliver L0>A1` depends on the messages in
@@ -288,6 +291,11 @@ fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
 ///
 /// The options are blamed for an error only if the setup is valid with the default options.
 pub(crate) fn check_cluster_setup(setup: &Setup) -> Result<(), FieldError> {
+    if setup.names.len() > MAX_NAMES {
+        let message =
+            format!("there are {} names, but the limit is {MAX_NAMES}", setup.names.len());
+        return Err(FieldPath::ROOT.join_field("names").error(message));
+    }
     if let Some(name) = setup.names.iter().duplicates().next() {
         let message = format!("`{name}` is listed twice, but each command needs a name of its own");
         return Err(FieldPath::ROOT.join_field("names").error(message));

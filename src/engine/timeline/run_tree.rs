@@ -17,55 +17,14 @@ use super::rows::LabelRows;
 use crate::engine::narration::ViewOptions;
 use crate::engine::protocol::PValue;
 use crate::engine::sim::{
-    Action, Clock, Envelope, Event, History, InvalidTiming, NotEnabled, RunCosts, Setup,
-    SetupError, State, Step, TimingSettings, World,
+    Action, Clock, Envelope, History, InvalidTiming, Metered, NotEnabled, RunCosts, RunSize, Setup,
+    SetupError, SizeMeter, State, Step, TimingSettings, World,
 };
 use crate::engine::syntax::{TimedLine, format_action};
 
 /// Every this many steps, a node caches its [`RunCosts`], so that [`RunTree::costs`] doesn't have
 /// to go through the whole run.
 const COSTS_CHECKPOINT_INTERVAL: u32 = 32;
-
-/// Maximum number of steps in all branches together, which limits a tree to about 300 MB.
-const MAX_STEPS: usize = 25_000;
-
-/// Maximum number of events, such as sent messages, in all branches together. A typical step has
-/// three, but a single election or resend can have thousands.
-const MAX_EVENTS: usize = 250_000;
-
-/// Limits how long a saved run takes to load. Each step adds its number of messages in flight to a
-/// running total, and this is the maximum of that total. The total estimates the loading time,
-/// because a step takes longer to compute when more messages are in flight.
-const MAX_IN_FLIGHT_SUM: usize = 20_000_000;
-
-/// The quantities that count toward a run's size limit, summed over the steps of all its branches.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct RunSize {
-    pub(super) steps: usize,
-    events: usize,
-    messages_in_flight: usize,
-}
-
-impl RunSize {
-    /// Counts a step. `events` are the step's events, and `world` is its result.
-    pub(super) fn add_step(&mut self, events: &[Event], world: &World) {
-        self.steps += 1;
-        self.events += events.len();
-        self.messages_in_flight += world.network().messages_with_copy_counts().len();
-    }
-
-    pub(super) const fn is_at_limit(self) -> bool {
-        self.steps >= MAX_STEPS
-            || self.events >= MAX_EVENTS
-            || self.messages_in_flight >= MAX_IN_FLIGHT_SUM
-    }
-
-    const fn is_near_limit(self) -> bool {
-        self.steps >= MAX_STEPS / 5 * 4
-            || self.events >= MAX_EVENTS / 5 * 4
-            || self.messages_in_flight >= MAX_IN_FLIGHT_SUM / 5 * 4
-    }
-}
 
 /// All runs that have been tried from one initial state, and the current position among them.
 ///
@@ -98,10 +57,10 @@ impl RunSize {
 /// ```
 #[derive(Clone, Debug)]
 pub struct RunTree {
-    setup: Setup,
+    setup: Arc<Setup>,
     start: State,
     pub(super) nodes: Tree<Node>,
-    size: RunSize,
+    meter: SizeMeter,
     /// The caption of each step that has one, in the order in which the captions were first
     /// written.
     pub(super) captions: IndexMap<TreeNodeId, String, FxBuildHasher>,
@@ -135,15 +94,15 @@ impl RunTree {
     pub fn new(setup: Setup) -> Result<Self, SetupError> {
         let start = State::new(&setup)?;
         let root = Node::root(&start.world);
-        Ok(Self::from_root(setup, start, root))
+        Ok(Self::from_root(Arc::new(setup), start, root))
     }
 
-    fn from_root(setup: Setup, start: State, root: Node) -> Self {
+    fn from_root(setup: Arc<Setup>, start: State, root: Node) -> Self {
         Self {
             setup,
             nodes: Tree::new(root),
             start,
-            size: RunSize::default(),
+            meter: SizeMeter::default(),
             captions: IndexMap::default(),
             undone_change: None,
             pending_timing: None,
@@ -176,11 +135,9 @@ impl RunTree {
     /// Returns [`NotEnabled`] if `action` is not enabled or the tree [is full](Self::is_full).
     pub fn apply_at_time(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
         if self.move_to_existing_child(time, &action) {
-            return Ok(());
+            return self.meter.spend(self.nodes.current().size());
         }
-        if self.is_full() {
-            return Err(NotEnabled::RunIsFull(self.step_count_in_all_branches()));
-        }
+        self.meter.check_room()?;
         let step = self.state().step(action)?;
         self.push_step(time, Arc::new(step));
         Ok(())
@@ -188,13 +145,13 @@ impl RunTree {
 
     /// Returns `true` if the tree has reached its size limit and accepts no new steps.
     pub fn is_full(&self) -> bool {
-        self.size.is_at_limit()
+        self.meter.check_room().is_err()
     }
 
     /// Returns `true` if the tree has used up four fifths of any part of its size limit.
     #[doc(hidden)]
     pub fn is_nearly_full(&self) -> bool {
-        self.size.is_near_limit()
+        self.meter.size().first_reached(RunSize::MAX_PER_RUN.percent(80)).is_some()
     }
 
     /// Returns a number that grows with every change to the tree, or to the position in it.
@@ -231,7 +188,7 @@ impl RunTree {
     #[must_use]
     pub fn with_only_current_run(&self) -> Self {
         let mut run =
-            Self::from_root(self.setup.clone(), self.start.clone(), self.nodes[ROOT].clone());
+            Self::from_root(Arc::clone(&self.setup), self.start.clone(), self.nodes[ROOT].clone());
         for node in self.path_after_step(0) {
             run.push_node(self.nodes[node].clone());
         }
@@ -272,9 +229,7 @@ impl RunTree {
 
     /// Adds `child` after the current state, counts it toward the size limit, and moves to it.
     fn push_node(&mut self, child: Node) {
-        if let Some(step) = &child.step {
-            self.size.add_step(&step.events, &step.after.world);
-        }
+        self.meter.add_step(child.size());
         let child = self.nodes.push_child(child);
         self.jump(child);
     }
@@ -543,6 +498,12 @@ impl RunTree {
     }
 }
 
+impl Metered for RunTree {
+    fn meter_mut(&mut self) -> &mut SizeMeter {
+        &mut self.meter
+    }
+}
+
 /// The position of a step in its undo group. A change by the user forms a group, even if the change
 /// is a single step such as a crash. Ordinary steps are `Ungrouped`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -627,6 +588,13 @@ impl Node {
             None => clock.settings().all().to_vec(),
         };
         TimedLine { time: clock.now(), settings, actions: action_text }
+    }
+
+    /// Returns the size of the step that leads to this node.
+    fn size(&self) -> RunSize {
+        let of_step = |step: &Step| RunSize::of_step(&step.events, &step.after.world);
+        let size = self.step.as_deref().map(of_step).unwrap_or_default();
+        RunSize { saved_bytes: self.line.len(), ..size }
     }
 
     pub(super) fn action(&self) -> Option<&Action> {

@@ -6,11 +6,13 @@
 
 use std::sync::Arc;
 
+use rustc_hash::FxHashMap;
+
 use super::annotations::BranchInfo;
 use super::cursor_tree::TreeNodeId;
 use super::run_tree::RunTree;
 use super::timetable::TimedRun;
-use crate::engine::sim::{ClientRequest, TimingSetting, TimingSettings};
+use crate::engine::sim::{ClientRequest, FileBudget, TimingSetting, TimingSettings};
 use crate::engine::syntax::{
     ActionError, Branch, Caption, FieldError, FieldPath, FormatVersion, RunPosition, Scenario,
     TimedLine, parse_action, parse_actions, quote_user_input,
@@ -39,8 +41,12 @@ pub fn run_from_scenario_until_error(
 ) -> Result<(RunTree, Option<FieldError>), FieldError> {
     let root_path = FieldPath::ROOT;
     let mut run = RunTree::new(scenario.setup()?).map_err(|error| root_path.error(error))?;
-    let replayed = replay_saved_lines(&mut run, &root_path, &scenario.actions);
-    match replayed.and_then(|()| run.play_timetable(&root_path, &scenario.timetable)) {
+    let mut budget = FileBudget::default();
+    let replayed = budget.lend_to(&mut run, |run| {
+        replay_saved_lines(run, &root_path, &scenario.actions)?;
+        run.play_timetable(&root_path, &scenario.timetable)
+    });
+    match replayed {
         Ok(()) => {}
         Err(error) if run.step_number() == 0 => return Err(error),
         Err(error) => return Ok((run, Some(error))),
@@ -50,7 +56,8 @@ pub fn run_from_scenario_until_error(
         let path = root_path.join_field("branches").join_index(index);
         let fork = RunPosition { run: branch.parent_run, step: branch.fork_step };
         run.jump(find_node_at_saved_position(&run, &path, &branch_ends, fork)?);
-        if let Err(error) = replay_saved_lines(&mut run, &path, &branch.actions) {
+        let replay = |run: &mut RunTree| replay_saved_lines(run, &path, &branch.actions);
+        if let Err(error) = budget.lend_to(&mut run, replay) {
             return Ok((run, Some(error)));
         }
         branch_ends.push(run.current_node_id());
@@ -131,31 +138,40 @@ pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
     }
 }
 
-/// Returns the position of every step that begins an undo group.
-fn saved_interventions(run: &RunTree, branches: &[BranchInfo]) -> Vec<RunPosition> {
-    let mut positions = Vec::new();
-    for (index, branch) in branches.iter().enumerate() {
-        for node in run.nodes.path_deeper_than(branch.fork_step, branch.end) {
-            if run.is_in_undo_group(node) && !run.continues_undo_group(node) {
-                let step = run.step_number_of(node);
-                positions.push(RunPosition { run: index, step });
-            }
-        }
-    }
-    positions
+/// Returns the node and the position of every step. If several `branches` share a step, its
+/// position refers to the first of them.
+fn step_positions(
+    run: &RunTree,
+    branches: &[BranchInfo],
+) -> impl Iterator<Item = (TreeNodeId, RunPosition)> {
+    branches.iter().enumerate().flat_map(move |(index, branch)| {
+        let nodes = run.nodes.path_deeper_than(branch.fork_step, branch.end);
+        let position = move |node| RunPosition { run: index, step: run.step_number_of(node) };
+        nodes.into_iter().map(move |node| (node, position(node)))
+    })
 }
 
-/// Returns every caption with its position. If several `branches` share the caption's step, the
-/// position refers to the first of them.
+/// Returns the position of every step that begins an undo group.
+fn saved_interventions(run: &RunTree, branches: &[BranchInfo]) -> Vec<RunPosition> {
+    step_positions(run, branches)
+        .filter(|&(node, _)| run.is_in_undo_group(node) && !run.continues_undo_group(node))
+        .map(|(_, position)| position)
+        .collect()
+}
+
+/// Returns every caption with its position.
 fn saved_captions(run: &RunTree, branches: &[BranchInfo]) -> Vec<Caption> {
-    let place = |(&node, text): (&TreeNodeId, &String)| {
-        let step = run.step_number_of(node);
-        let index = branches.iter().position(|branch| {
-            step <= branch.length && run.nodes.ancestor_at(branch.end, step) == node
-        })?;
-        Some(Caption { run: index, step, text: text.clone() })
+    if run.captions.is_empty() {
+        return Vec::new();
+    }
+    let positions: FxHashMap<_, _> =
+        step_positions(run, branches).filter(|(node, _)| run.captions.contains_key(node)).collect();
+    let place = |(node, text): (&TreeNodeId, &String)| {
+        // Only the initial state is missing, because no step leads to it.
+        let RunPosition { run, step } = positions.get(node).copied().unwrap_or_default();
+        Caption { run, step, text: text.clone() }
     };
-    run.captions.iter().filter_map(place).collect()
+    run.captions.iter().map(place).collect()
 }
 
 /// Returns the node at `position`, given the last node of each branch loaded so far.

@@ -6,9 +6,10 @@
 
 use std::time::Duration;
 
-use super::run_tree::{RunSize, RunTree};
+use super::run_tree::RunTree;
 use crate::engine::sim::{
-    Action, Clock, InvalidTiming, NotEnabled, Simulation, State, TimingSettings, World,
+    Action, Clock, InvalidTiming, Metered, NotEnabled, RunSize, Simulation, SizeMeter, State,
+    TimingSettings, World,
 };
 use crate::engine::syntax::{ActionError, FieldError, FieldPath, TimedLine, parse_actions};
 
@@ -64,6 +65,16 @@ pub trait TimedRun {
     /// Returns [`NotEnabled`] if `action` is not enabled or the run is at its size limit.
     fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled>;
 
+    /// Counts the work of a timetable's line toward the limits of the file that is being opened.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if the file has reached one of those limits.
+    #[doc(hidden)]
+    fn count_line(&mut self) -> Result<(), NotEnabled> {
+        Ok(())
+    }
+
     /// Takes the next step if it is due before `end`, and returns its time.
     ///
     /// # Errors
@@ -110,6 +121,7 @@ pub trait TimedRun {
         if time > now {
             self.take_step(time, Action::Wait).map_err(too_long)?;
         }
+        self.count_line().map_err(too_long)?;
         self.change_timing(settings.with(&line.settings))?;
         if line.actions.is_empty() {
             return Ok(());
@@ -153,6 +165,11 @@ impl TimedRun for RunTree {
     fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
         self.apply_at_time(time, action)
     }
+
+    fn count_line(&mut self) -> Result<(), NotEnabled> {
+        let work = RunSize::of_setting_up(self.world());
+        self.meter_mut().spend(work)
+    }
 }
 
 impl TimedRun for Simulation {
@@ -174,7 +191,7 @@ impl TimedRun for Simulation {
 #[derive(Clone, Debug)]
 pub struct UnrecordedRun {
     simulation: Simulation,
-    size: RunSize,
+    meter: SizeMeter,
 }
 
 impl UnrecordedRun {
@@ -184,7 +201,7 @@ impl UnrecordedRun {
         let simulation = Simulation::new(state, TimingSettings::default());
         Self {
             simulation: simulation.expect("the default timing is valid"),
-            size: RunSize::default(),
+            meter: SizeMeter::default(),
         }
     }
 
@@ -200,7 +217,7 @@ impl UnrecordedRun {
 
     /// Returns the number of steps that led to the current state.
     pub const fn step_number(&self) -> u32 {
-        self.size.steps as u32
+        self.meter.size().steps as u32
     }
 }
 
@@ -214,11 +231,19 @@ impl TimedRun for UnrecordedRun {
     }
 
     fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
-        if self.size.is_at_limit() {
-            return Err(NotEnabled::RunIsFull(self.size.steps));
-        }
+        self.meter.check_room()?;
         let events = self.simulation.apply_at(time, &action)?;
-        self.size.add_step(&events, &self.simulation.state().world);
+        self.meter.add_step(RunSize::of_step(&events, &self.state().world));
         Ok(())
+    }
+
+    fn count_line(&mut self) -> Result<(), NotEnabled> {
+        self.meter.spend(RunSize::of_setting_up(&self.state().world))
+    }
+}
+
+impl Metered for UnrecordedRun {
+    fn meter_mut(&mut self) -> &mut SizeMeter {
+        &mut self.meter
     }
 }

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use paxoscope::engine::protocol::{Cluster, ProtocolOptions};
+use paxoscope::engine::sim::Setup;
 use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::{RunTree, run_from_scenario, scenario_from_run};
 use proptest::collection::vec;
@@ -176,4 +178,68 @@ fn long_p1b_messages_are_saved_in_full_only_if_they_share_a_ballot() {
     let saved = run.action_lines_after_step(run.step_number() - 2);
     assert_eq!(saved, [lines[0].as_str(), "deliver A0>L0 p1b(9.1)"]);
     assert_eq!(load(&save(&run).to_ron()).state(), run.state());
+}
+
+#[test]
+fn run_that_a_large_step_has_filled_reopens_with_all_its_branches() {
+    let cluster = Cluster { acceptors: 99, ..Cluster::default() };
+    let mut run = RunTree::new(Setup::new(cluster, ProtocolOptions::default())).unwrap();
+    // Each election now sends a hundred messages, and none of them stays in flight.
+    run.apply_line("partition L0 L1").unwrap();
+    let mut almost_full = run.clone();
+    while !run.is_full() {
+        almost_full = run.clone();
+        run.apply_line("elect L0").unwrap();
+    }
+    almost_full.apply_line("wait; wait").unwrap();
+    // The step that fills the run is on the current branch, so it is the first to be replayed.
+    almost_full.jump_to_step(1);
+    almost_full.apply_line("elect L1").unwrap();
+    assert!(almost_full.is_full());
+
+    let reopened = load(&save(&almost_full).to_ron());
+    assert_eq!(save(&reopened), save(&almost_full));
+    assert!(reopened.is_full());
+}
+
+#[test]
+fn run_is_full_before_its_file_is_too_large_to_open() {
+    let mut run = run_after("crash R0, crash R1");
+    let line = format!("Put k {}", "v".repeat(1_000_000));
+    run.apply_line(&line).unwrap();
+    let action = run.last_action().unwrap().clone();
+    let error = std::iter::repeat_n(action, 66).find_map(|action| run.apply(action).err());
+    assert!(error.unwrap().to_string().contains("62 million bytes"));
+}
+
+proptest! {
+    #![proptest_config(cases(30))]
+
+    #[test]
+    fn captions_keep_their_steps_and_follow_their_ancestors(
+        seed in schedule_seed(),
+        operations in vec(tree_operation(), 0..200),
+        places in vec(any::<(Index, Index)>(), 1..20),
+    ) {
+        let mut run = build_tree(seed, operations);
+        for (number, (branch, step)) in places.iter().enumerate() {
+            let branch = *branch.get(&run.branches());
+            run.jump(branch.end);
+            run.jump_to_step(step.index(branch.length as usize + 1) as u32);
+            run.set_caption(run.current_node_id(), &number.to_string());
+        }
+        let describe = |mut run: RunTree| -> Vec<(Vec<String>, String)> {
+            let nodes: Vec<_> = run.captioned_nodes().collect();
+            let describe_node = |node| {
+                run.jump(node);
+                (run.action_lines_after_step(0), run.caption().unwrap().to_owned())
+            };
+            nodes.into_iter().map(describe_node).collect()
+        };
+        let captions = describe(run.clone());
+        for (index, (later, _)) in captions.iter().enumerate() {
+            prop_assert!(!captions[..index].iter().any(|(earlier, _)| earlier.starts_with(later)));
+        }
+        prop_assert_eq!(describe(load(&save(&run).to_ron())), captions);
+    }
 }

@@ -3,7 +3,7 @@
 use super::World;
 use crate::engine::protocol::{Ballot, ClientId, CommandId, LeaderId, ProcessId, ServerId, Slot};
 use crate::engine::sim::{
-    Action, ActionKind, Envelope, InvalidReconfiguration, Machine, SetupError,
+    Action, ActionKind, Envelope, InvalidReconfiguration, Machine, SetupError, SizeLimit,
 };
 
 impl World {
@@ -130,9 +130,15 @@ pub enum NotEnabled {
     /// All command ids are in use.
     #[error("a run can have at most {0} commands")]
     TooManyCommands(usize),
-    /// The run has reached the size limit of a [`RunTree`](crate::engine::timeline::RunTree).
+    /// The run has as many steps as a [`RunTree`](crate::engine::timeline::RunTree) can hold.
     #[error("this run has reached its size limit, with {0} steps in all its branches")]
     RunIsFull(usize),
+    /// The run has room for more steps, but has reached another limit on its size.
+    #[error("this run has reached its size limit of {0}")]
+    RunIsTooLarge(SizeLimit),
+    /// The runs of the file that is being opened have reached a limit on their total size.
+    #[error("the runs in this file are too long in total: the limit is {0}")]
+    FileIsTooLong(SizeLimit),
     /// The action names a process that doesn't exist, or sets an invalid option.
     #[error(transparent)]
     InvalidSetup(#[from] SetupError),
