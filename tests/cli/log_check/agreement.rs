@@ -108,8 +108,8 @@ impl RandomLog {
     fn chosen_commands(&self) -> Vec<&'static str> {
         let has_quorum = |command| {
             let votes = self.votes.iter().filter(|(_, voted)| **voted == command);
-            let voters = votes.map(|((_, ballot), _)| ballot).counts();
-            voters.values().any(|count| *count >= self.phase2_quorum)
+            let count_by_ballot = votes.map(|((_, ballot), _)| ballot).counts();
+            count_by_ballot.values().any(|count| *count >= self.phase2_quorum)
         };
         let can_be_decided = |command| passes(&self.log.clone().decide("L", SLOT, command));
         COMMANDS
