@@ -229,15 +229,19 @@ impl Clock {
         }
         let arrival = self.arrivals.next_delivery_or_drop(world);
         let ping_or_timeout = self.detectors.next_ping_or_timeout(world, &self.settings);
+        let earliest = |candidates: [Option<(Duration, Action)>; 2]| {
+            candidates.into_iter().flatten().min_by_key(|(time, _)| self.now.max(*time))
+        };
+        let other = earliest([arrival, ping_or_timeout]);
         let busy_until = |process| {
             let machine = Machine::hosting(process, world.cluster());
             self.arrivals.processors.busy_until(machine)
         };
         let interval = self.settings.retransmission_interval();
-        let retry = self.retransmissions.next_expiry(interval, busy_until);
+        let horizon = other.as_ref().map_or(Duration::MAX, |(time, _)| *time);
+        let retry = self.retransmissions.next_expiry(interval, horizon, busy_until);
         // `arrival` wins a tie, so a machine empties its queue before it retransmits.
-        let candidates = [arrival, ping_or_timeout, retry].into_iter().flatten();
-        let (time, action) = candidates.min_by_key(|(time, _)| self.now.max(*time))?;
+        let (time, action) = earliest([other, retry])?;
         Some((self.now.max(time), action))
     }
 

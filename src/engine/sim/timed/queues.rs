@@ -152,10 +152,13 @@ impl ArrivalQueue {
     /// Returns the next delivery or loss, which is due once the message has arrived and its
     /// receiver is idle. A message is not delivered while its receiver is down or its link is cut.
     pub(super) fn next_delivery_or_drop(&self, world: &World) -> Option<(Duration, Action)> {
+        let can_arrive = |arrival: &Arrival| arrival.is_lost || !world.is_held(&arrival.envelope);
         let next_per_inbox = self.inboxes.iter().filter_map(|(inbox_key, inbox)| {
-            let (&(time, order), arrival) = inbox
-                .iter()
-                .find(|(_, arrival)| arrival.is_lost || !world.is_held(&arrival.envelope))?;
+            // Try the first message before searching, because an iterator is slow to create.
+            let (&(time, order), arrival) = match inbox.get_min()? {
+                (key, first) if can_arrive(first) => (key, first),
+                _ => inbox.iter().find(|(_, arrival)| can_arrive(arrival))?,
+            };
             let idle_at = inbox_key.map_or(time, |machine| self.processors.busy_until(machine));
             Some(((time.max(idle_at), order), arrival))
         });

@@ -103,16 +103,19 @@ impl RetransmissionTimers {
         self.timers.insert(process, timer);
     }
 
-    /// Returns the next time at which a timer fires, and what its process does then.
+    /// Returns the next time at which a timer fires, and what its process does then. To save
+    /// time, timers whose deadline is at or after `horizon` are ignored.
     ///
     /// A timer waits until its machine is idle. Until then the request may still be unsent, or the
     /// reply may be in the queue, and a retransmission would only add to the backlog.
     pub(super) fn next_expiry(
         &self,
         interval: Duration,
+        horizon: Duration,
         busy_until: impl Fn(ProcessId) -> Duration,
     ) -> Option<(Duration, Action)> {
-        let expiries = self.timers.iter().map(|(&process, timer)| {
+        let timers = self.timers.iter().filter(|(_, timer)| timer.deadline(interval) < horizon);
+        let expiries = timers.map(|(&process, timer)| {
             let due = busy_until(process).max(timer.deadline(interval));
             (due, process, timer)
         });
