@@ -1,7 +1,7 @@
 //! Parts of the screen as stand-alone figures, for export and handouts.
 
 use ratatui::buffer::{Buffer, Cell};
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::Rect;
 use ratatui::widgets::{Borders, Widget};
 use unicode_width::UnicodeWidthStr;
 
@@ -60,16 +60,16 @@ pub fn render_vote_grid(scene: &Scene<'_>, display: DisplayOptions) -> Option<Bu
 /// Applies `display` to `buf`, and removes the blank rows and columns around its contents.
 fn apply_display_and_crop(display: DisplayOptions, mut buf: Buffer) -> Buffer {
     display.apply_to_buffer(&mut buf);
-    let drawn = buf.area.positions().filter(|position| buf[*position].symbol() != " ");
-    let bounds = drawn
-        .map(|Position { x, y }| Rect::new(x, y, 1, 1))
-        .reduce(Rect::union)
-        .unwrap_or_default();
-    let mut figure = blank_buffer(bounds);
-    for position in figure.area.positions() {
-        figure[position] = buf[(position.x + bounds.x, position.y + bounds.y)].clone();
-    }
-    figure
+    let width = usize::from(buf.area.width).max(1);
+    let is_drawn = |cell: &Cell| cell.symbol() != " ";
+    let drawn_parts = (0..).zip(buf.content.chunks(width)).filter_map(|(y, row)| {
+        let (first, last) = (row.iter().position(is_drawn)?, row.iter().rposition(is_drawn)?);
+        Some(Rect::new(first as u16, y, (last + 1 - first) as u16, 1))
+    });
+    let bounds = drawn_parts.reduce(Rect::union).unwrap_or_default();
+    let mut positions = buf.area.positions();
+    buf.content.retain(|_| positions.next().is_some_and(|position| bounds.contains(position)));
+    Buffer { area: bounds.as_size().into(), content: buf.content }
 }
 
 /// Splits `row` into chunks of cells that can be painted as one piece of text.
