@@ -247,7 +247,7 @@ fn page_html(
             last_text = &frame.text;
         }
         html.extend(frame.task().map(allowed_actions_html));
-        let diagram = diagram_text(&Scene::of(&session.scene_input()), frame, next);
+        let diagram = diagram_text(&scene_to_print(session, frame), frame, next);
         if !diagram.trim().is_empty() && diagram != last_diagram {
             html += &preformatted_html(&diagram);
             last_diagram = diagram;
@@ -267,6 +267,17 @@ fn page_html(
         html += &preformatted_html(&pseudocode_with_lesson_titles(options, "", "  "));
     }
     html
+}
+
+/// Returns the scene of `frame`, which `session` is showing. A frame with a panel is laid out as on
+/// the screen, with room for all the steps of its page. Any other frame is sized for its own step.
+fn scene_to_print<'a>(session: &'a Session, frame: &LessonFrame) -> Scene<'a> {
+    let input = session.scene_input();
+    if frame.panels.is_empty() {
+        Scene::without_other_page_steps(&input)
+    } else {
+        Scene::of(&input)
+    }
 }
 
 fn preformatted_html(text: &str) -> String {

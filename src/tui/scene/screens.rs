@@ -25,6 +25,25 @@ use crate::lesson::format::{LessonTrack, PageKind, PagePanel};
 impl<'a> Scene<'a> {
     /// Returns the scene that shows `input`.
     pub fn of(input: &SceneInput<'a>) -> Self {
+        let mut scene = Self::without_other_page_steps(input);
+        let frame = match input.screen {
+            ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => page.frame,
+            ScreenKind::FreePlay(_) => return scene,
+            ScreenKind::Task { frame, .. } | ScreenKind::Page(frame) => frame,
+        };
+        for run in frame.runs_for_layout.iter() {
+            // These pictures only serve to size the boxes. Build them as the sandbox would, so that
+            // they don't change as the user steps through the page.
+            let input = &SceneInput::new(run, input.view);
+            let story = Story { merges_labels_across_slots: false, ..Story::of(input) };
+            scene.picture.pictures_of_all_page_steps.push(picture(input, &story));
+        }
+        scene
+    }
+
+    /// Like [`Self::of`], but leaves out [`ClusterPicture::pictures_of_all_page_steps`], which take
+    /// most of the time. A figure that is sized for its own step doesn't need them.
+    pub fn without_other_page_steps(input: &SceneInput<'a>) -> Self {
         match input.screen {
             // Free play that began on a lesson's page keeps that page's boxes and panels, with
             // blank rows in place of the text.
@@ -163,9 +182,9 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Lays the scene out like the frame's page. This adds the page's panels, the pictures of all
-    /// its steps, and the placement of its text. If there are no boxes and no panels, the text is
-    /// centered, unless `placement` puts it above.
+    /// Lays the scene out like the frame's page. This adds the page's panels and the placement of
+    /// its text. If there are no boxes and no panels, the text is centered, unless `placement` puts
+    /// it above.
     fn with_page_layout(
         mut self,
         input: &SceneInput<'a>,
@@ -184,13 +203,6 @@ impl<'a> Scene<'a> {
             }
         }
         self.picture.is_on_exercise_page = frame.page_spec().is_exercise();
-        for run in frame.runs_for_layout.iter() {
-            // These pictures only serve to size the boxes. Build them as the sandbox would, so that
-            // they don't change as the user steps through the page.
-            let input = &SceneInput::new(run, input.view);
-            let story = Story { merges_labels_across_slots: false, ..Story::of(input) };
-            self.picture.pictures_of_all_page_steps.push(picture(input, &story));
-        }
         let is_text_alone = self.picture.nodes.is_empty() && !self.has_code_or_log_panel();
         self.text_placement = Some(if is_text_alone && placement != TextPlacement::Above {
             TextPlacement::Alone
