@@ -331,14 +331,16 @@ impl History {
             .chain(newly_assigned_slots)
     }
 
-    /// Returns the pvalues that `acceptor` has accepted for the first time since `earlier`.
-    pub(super) fn new_votes_of<'a>(
+    /// Returns the votes that were cast for the first time since `earlier`, each with its acceptor.
+    pub(super) fn new_votes_since<'a>(
         &'a self,
-        acceptor: AcceptorId,
         earlier: &'a Self,
-    ) -> impl Iterator<Item = &'a PValue> {
-        self.votes.keys_changed_since(&earlier.votes).filter(move |vote| {
-            self.voters(vote).contains(acceptor) && !earlier.voters(vote).contains(acceptor)
+    ) -> impl Iterator<Item = (AcceptorId, &'a PValue)> {
+        self.votes.keys_changed_since(&earlier.votes).flat_map(|vote| {
+            let earlier_voters = earlier.voters(vote);
+            let new_voters =
+                self.voters(vote).iter().filter(move |id| !earlier_voters.contains(*id));
+            new_voters.map(move |id| (id, vote))
         })
     }
 }

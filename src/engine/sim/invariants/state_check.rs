@@ -477,11 +477,12 @@ impl IncrementalCheck<'_> {
                 scopes.insert(scope);
             }
         }
+        let new_votes = self.after.history.new_votes_since(self.before.history).collect_vec();
         let acceptors = zip(before.acceptors(), after.acceptors());
         for (id, (old, new)) in zip(after.cluster().acceptors(), acceptors) {
             let scope = InvariantScope::Acceptor(id);
             if violations.contains_key(&scope)
-                || !self.is_safe_acceptor_change(id, &old.state, &new.state)
+                || !self.is_safe_acceptor_change(id, &old.state, &new.state, &new_votes)
             {
                 scopes.insert(scope);
             }
@@ -511,9 +512,15 @@ impl IncrementalCheck<'_> {
         self.after.check_leader(new, scouts, commanders).is_empty()
     }
 
-    fn is_safe_acceptor_change(&self, id: AcceptorId, old: &Acceptor, new: &Acceptor) -> bool {
-        let new_votes = self.after.history.new_votes_of(id, self.before.history);
-        let votes = new_votes.chain(old.accepted.difference(&new.accepted));
+    fn is_safe_acceptor_change(
+        &self,
+        id: AcceptorId,
+        old: &Acceptor,
+        new: &Acceptor,
+        new_votes: &[(AcceptorId, &PValue)],
+    ) -> bool {
+        let own_votes = new_votes.iter().filter(|(voter, _)| *voter == id).map(|(_, vote)| *vote);
+        let votes = own_votes.chain(old.accepted.difference(&new.accepted));
         let sent = self.events.iter().filter_map(Event::sent_message);
         let replies = sent.filter(|envelope| envelope.from == id.into());
         new.gc_slot >= old.gc_slot && self.after.check_acceptor(id, votes, replies).is_empty()
