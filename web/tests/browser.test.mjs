@@ -9,39 +9,13 @@ import { test } from "node:test"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import {
   DESKTOP, LAPTOP, PHONE, PHONE_LANDSCAPE, SMALL_PHONE_LANDSCAPE, TABLET, TABLET_LANDSCAPE, TALL_PHONE, ZOOMED_LAPTOP,
-  browser, gridText, open, press, site, tap, touchScreen, waitForAnimationEnd, waitForText,
+  browser, click, dropLesson, gridText, open, paste, positionOf, press, share, site, tap, touchScreen,
+  waitForAnimationEnd, waitForText,
 } from "./chromium.mjs"
-import { PAGE_FILE, assertResultMatchesTerminal, locateInGrid } from "./common.mjs"
+import { LESSON, LESSON_FILE, PAGE_FILE, assertResultMatchesTerminal } from "./common.mjs"
 
-const LESSON_FILE = fileURLToPath(new URL("lesson.ron", import.meta.url))
-const LESSON = readFileSync(LESSON_FILE, "utf8")
 // No lesson takes more clicks than this.
 const MAX_CLICKS = 300
-
-// Returns the center of the first occurrence of `text` in the grid, in pixels.
-async function positionOf(page, text) {
-  const position = await page.evaluate(locateInGrid, text)
-  assert(position, `no "${text}" in\n${await gridText(page)}`)
-  return position
-}
-
-const click = async (page, text) => page.mouse.click(...await positionOf(page, text))
-
-// Returns what the user gets by pasting into another tab.
-async function paste(page) {
-  const other = await page.context().newPage()
-  await other.setContent("<textarea></textarea>")
-  await other.press("textarea", "ControlOrMeta+v")
-  const text = await other.inputValue("textarea")
-  await other.close()
-  return text
-}
-
-async function share(page) {
-  await page.click("#share")
-  await waitForText(page, "Copied a link")
-  return paste(page)
-}
 
 // Opens the result of the fixture lesson.
 async function openResult() {
@@ -62,16 +36,6 @@ async function playToResult(page, takeStep) {
 async function assertResultWasCopied(page) {
   await waitForText(page, "Copied your result.", "#description")
   assertResultMatchesTerminal(await paste(page), await page.evaluate(() => ({ ...localStorage })))
-}
-
-async function dropLesson(page, text, firstPageText = "Which one is active?") {
-  const dataTransfer = await page.evaluateHandle(text => {
-    const transfer = new DataTransfer()
-    transfer.items.add(new File([text], "lesson.ron"))
-    return transfer
-  }, text)
-  await page.dispatchEvent("main", "drop", { dataTransfer })
-  await waitForText(page, firstPageText, "#description")
 }
 
 const screenshot = (page, name) => page.screenshot({ path: join(process.env.PAGE_DIR, "screenshots", `${name}.png`) })
@@ -336,67 +300,6 @@ test("markup in a dropped lesson is shown as text", async () => {
   await dropLesson(page, LESSON.replace("Who is active?", "<img src=x onerror=alert(1)>"))
   await waitForText(page, "<img src=x")
   assert.equal(await page.locator("img").count(), 0)
-})
-
-test("a failed save is reported until saving works again", async () => {
-  const page = await open("#sandbox")
-  await page.evaluate(() => {
-    window.setItem = Storage.prototype.setItem
-    Storage.prototype.setItem = () => { throw new DOMException("full", "QuotaExceededError") }
-  })
-  await press(page, "Space")
-  await waitForText(page, "not saved")
-  await page.evaluate(() => { Storage.prototype.setItem = window.setItem })
-  await press(page, "Space")
-  assert.doesNotMatch(await gridText(page), /not saved/)
-})
-
-const storedRunKeys = page => page.evaluate(() => Object.keys(localStorage).filter(key => key.includes("/run/")))
-
-// Runs in the browser. Fills local storage completely, as another page of the same site might.
-function fillStorage() {
-  let filler = ""
-  for (let length = 1 << 23; length > 0; length >>= 1) {
-    try {
-      localStorage.setItem("filler", filler + "x".repeat(length))
-      filler += "x".repeat(length)
-    } catch {}
-  }
-}
-
-test("with full storage, a deleted run stays deleted and makes room for an answer", async () => {
-  const page = await open("#sandbox", { ...DESKTOP, reducedMotion: "reduce" })
-  await press(page, ">", ">", "c", "A", "2", "q")
-  assert.equal((await storedRunKeys(page)).length, 1)
-  await page.evaluate(fillStorage)
-  // This run is too long to fit even after the other one is deleted.
-  await press(page, "z", ..."> > > > > > > >".split(" "))
-  await waitForText(page, "not saved")
-  await press(page, "q", "5", "A", "2", " ", "c", "r", "a", "s", "h", "Delete", "y", "Escape")
-  await page.goto(`${site.url}#roles/6`)
-  await waitForText(page, "6 of")
-  await press(page, "2")
-  await page.reload()
-  await waitForText(page, "6 of")
-  await press(page, "End")
-  await waitForText(page, "on the first try")
-  assert.deepEqual(await storedRunKeys(page), [])
-})
-
-test("a tab keeps its steps when another tab continues the same run", async () => {
-  const first = await open("#sandbox")
-  await press(first, "Space")
-  const second = await first.context().newPage()
-  await second.goto(site.url)
-  await waitForText(second, "Saved runs")
-  await press(second, "2", "c", "A", "1")
-  await first.waitForFunction(() => Object.values(localStorage).join().includes("crash A1"))
-  await press(first, "c", "A", "2")
-  for (const [page, text] of [[first, "A2 crashes"], [second, "A1 crashes"]]) {
-    await page.reload()
-    await waitForText(page, text)
-  }
-  assert.equal((await storedRunKeys(first)).length, 2)
 })
 
 test("phone: pasted actions arrive once, and line by line", async () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict"
 import { after, afterEach, before } from "node:test"
 import { chromium } from "playwright-core"
-import { servePage } from "./common.mjs"
+import { locateInGrid, servePage } from "./common.mjs"
 
 export const DESKTOP = { viewport: { width: 1440, height: 800 } }
 export const LAPTOP = { viewport: { width: 1366, height: 650 } }
@@ -50,4 +50,39 @@ export const waitForAnimationEnd = page => page.locator("body:not(.animating)").
 
 export async function press(page, ...keys) {
   for (const key of keys) await page.keyboard.press(key)
+}
+
+// Returns the center of the first occurrence of `text` in the grid, in pixels.
+export async function positionOf(page, text) {
+  const position = await page.evaluate(locateInGrid, text)
+  assert(position, `no "${text}" in\n${await gridText(page)}`)
+  return position
+}
+
+export const click = async (page, text) => page.mouse.click(...await positionOf(page, text))
+
+// Returns what the user gets by pasting into another tab.
+export async function paste(page) {
+  const other = await page.context().newPage()
+  await other.setContent("<textarea></textarea>")
+  await other.press("textarea", "ControlOrMeta+v")
+  const text = await other.inputValue("textarea")
+  await other.close()
+  return text
+}
+
+export async function share(page) {
+  await page.click("#share")
+  await waitForText(page, "Copied a link")
+  return paste(page)
+}
+
+export async function dropLesson(page, text, firstPageText = "Which one is active?") {
+  const dataTransfer = await page.evaluateHandle(text => {
+    const transfer = new DataTransfer()
+    transfer.items.add(new File([text], "lesson.ron"))
+    return transfer
+  }, text)
+  await page.dispatchEvent("main", "drop", { dataTransfer })
+  await waitForText(page, firstPageText, "#description")
 }

@@ -5,8 +5,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { createServer } from "node:http"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { fileURLToPath } from "node:url"
 
 export const PAGE_FILE = join(process.env.PAGE_DIR, "paxoscope.html")
+export const LESSON_FILE = fileURLToPath(new URL("lesson.ron", import.meta.url))
+export const LESSON = readFileSync(LESSON_FILE, "utf8")
 
 // Serves the page, and returns its `url` and a function to `close` the server.
 export async function servePage() {
