@@ -12,7 +12,7 @@
 //! ```
 
 use paxoscope::lesson::format::web_link_addresses;
-use paxoscope::tui::app::{App, ClickTarget, Guide, Overlay, Session};
+use paxoscope::tui::app::{App, ClickTarget, Guide, Key, Overlay, Session};
 use paxoscope::tui::widgets::screens::phone;
 use paxoscope::tui::widgets::{self, ClickAreas, DisplayOptions, STANDARD_SCREEN_SIZE};
 use ratatui::buffer::Buffer;
@@ -74,6 +74,8 @@ pub struct ClickArea {
     /// Whether the area is outlined while the mouse pointer is over it. This is `false` for the
     /// backdrop of a popup, and for a node's box that ignores clicks.
     pub has_outline: bool,
+    /// Whether a click takes the next step, like the toolbar's primary button.
+    pub is_primary: bool,
 }
 
 /// Returns the screen, and a list of what each clickable area or button does. [`ClickArea::target`]
@@ -125,6 +127,7 @@ pub(crate) fn render(
         width: area.width,
         height: area.height,
         has_outline: target != ClickTarget::Backdrop && !app.ignores_click_on(&target),
+        is_primary: target == ClickTarget::Key(Key::SPACE),
         target: html::register_click_target(target, &mut targets),
     });
     let (toolbar, menu) = toolbar::buttons(app);

@@ -34,9 +34,19 @@ after(async () => {
   await browser?.close()
 })
 
-// Opens `url`, which may be just a fragment, in a new browser profile.
-export async function open(url, device = DESKTOP) {
-  const page = await (await browser.newContext(device)).newPage()
+// Runs in the browser. Makes each click seem to come a second after the previous one. A test clicks
+// much faster than a person does, so the page would otherwise see double taps.
+function spaceOutClicks() {
+  let time = 0
+  addEventListener("click", event => Object.defineProperty(event, "timeStamp", { value: time += 1000 }), { capture: true })
+}
+
+// Opens `url`, which may be just a fragment, in a new browser profile. The page sees the real times
+// of clicks only if `hasRealClickTimes` is set.
+export async function open(url, { hasRealClickTimes, ...device } = DESKTOP) {
+  const context = await browser.newContext(device)
+  if (!hasRealClickTimes) await context.addInitScript(spaceOutClicks)
+  const page = await context.newPage()
   page.on("pageerror", error => pageErrors.push(error))
   await page.goto(new URL(url, site.url).href)
   await page.locator("#bar").waitFor()
