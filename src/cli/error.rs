@@ -4,6 +4,7 @@ use std::io;
 
 use crate::engine::sim::SetupError;
 use crate::engine::syntax::FileError;
+use crate::tui::app::NoSuchPage;
 
 /// Exit code for invalid usage, and for a file that can't be read or written.
 pub(crate) const EXIT_INVALID_INPUT: u8 = 2;
@@ -17,6 +18,8 @@ pub(crate) enum CliError {
     /// No lesson has the id `name`. `suggestion` is a similar name that is valid.
     #[error("there is no lesson `{name}`; {}", advice_on_unknown_lesson(.suggestion.as_deref()))]
     NoSuchLesson { name: String, suggestion: Option<String> },
+    #[error(transparent)]
+    NoSuchPage(#[from] NoSuchPage),
     /// A file can't be read or written, or is invalid.
     #[error(transparent)]
     File(#[from] FileError),

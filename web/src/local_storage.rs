@@ -6,7 +6,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paxoscope::engine::syntax::Scenario;
 use paxoscope::lesson::format::Lesson;
 use paxoscope::tui::app::{ContentLibrary, SaveData, SaveFileKey};
 
@@ -37,23 +36,13 @@ pub(crate) fn parse_storage_key(key: &str) -> Option<SaveFileKey> {
     Some(SaveFileKey::LessonProgress(id.to_owned()))
 }
 
-/// Parses the work in an entry. Returns `None` if the entry holds something else or doesn't parse.
-fn parse_entry(key: &str, text: &str) -> Option<SaveData> {
-    parse_storage_key(key)?.parse(text).ok()
-}
-
-/// Like [`parse_entry`], but may skip a run's steps, because the list of saved runs doesn't need
-/// them. For a run that doesn't parse, returns a placeholder, so that the user can still open the
-/// run and see the error.
+/// Parses the work in an entry, except that it may skip a run's steps, because the list of saved
+/// runs doesn't need them. Returns `None` if the entry holds something else, if it was removed, or
+/// if it holds progress that doesn't parse.
 fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
-    let SaveFileKey::Run(name) = parse_storage_key(key)? else {
-        return parse_entry(key, text);
-    };
-    match Scenario::parse_summary_fields(&name, text) {
-        Ok(head) => Some(SaveData::Run(name, head)),
-        // An empty string means that the run was deleted.
-        Err(_) if text.is_empty() => None,
-        Err(_) => Some(SaveData::unreadable_run(&name)),
+    match parse_storage_key(key).filter(|_| !text.is_empty())? {
+        SaveFileKey::Run(name) => Some(SaveData::run_for_listing(&name, text)),
+        progress @ SaveFileKey::LessonProgress(_) => progress.parse(text).ok(),
     }
 }
 
@@ -109,7 +98,7 @@ impl LocalStorage {
 
     /// Records an entry that another tab has written, and returns the work that the entry holds.
     pub(crate) fn record_external_write(&mut self, key: String, text: String) -> Option<SaveData> {
-        let data = parse_entry(&key, &text);
+        let data = parse_for_listing(&key, &text);
         self.keys_written_here.remove(&key);
         self.entries.insert(key, text);
         data

@@ -393,12 +393,7 @@ impl Tab {
         let library = self.app.workspace().library();
         let progress = library.lesson_progress(&lesson);
         let mut session = Session::lesson_with_progress(&lesson, library, progress)?;
-        if let Some(page) = page
-            && !session.go_to_page(page)
-        {
-            let count = lesson.pages.len();
-            return Err(format!("`{id}` has no page {page}: expected 1 to {count}.").into());
-        }
+        session.go_to_named_page(&lesson, page).map_err(|error| format!("{error}."))?;
         Ok(self.app.open(session))
     }
 

@@ -734,7 +734,7 @@ impl App {
     }
 
     /// Records `data`, which another window has saved. Progress in the open lesson replaces this
-    /// window's progress, so the caller must first merge this window's progress into `data`.
+    /// window's progress. To keep any unsaved work, the caller must first merge it into `data`.
     pub fn receive_other_windows_data(&mut self, data: &SaveData) {
         self.workspace.receive_other_windows_data(data);
     }

@@ -329,9 +329,19 @@ impl SaveData {
     /// run would delay the next key, so such a run is saved twice a second instead.
     pub const MAX_STEPS_TO_SAVE_AT_ONCE: usize = 1000;
 
+    /// Reads only as much of `text`, the run `file_stem`, as the list of saved runs needs. An
+    /// unreadable run gets a placeholder, so that the user can open it and see the error. Never
+    /// write the result to disk.
+    pub fn run_for_listing(file_stem: &str, text: &str) -> Self {
+        match Scenario::parse_summary_fields(file_stem, text) {
+            Ok(summary) => Self::Run(file_stem.to_owned(), summary),
+            Err(_) => Self::unreadable_run(file_stem),
+        }
+    }
+
     /// Returns a placeholder that represents the unreadable file `file_stem` in the list of saved
-    /// runs. Never write the placeholder to disk.
-    pub fn unreadable_run(file_stem: &str) -> Self {
+    /// runs.
+    fn unreadable_run(file_stem: &str) -> Self {
         let scenario =
             Scenario { title: format!("Unreadable file: {file_stem}"), ..Scenario::default() };
         Self::Run(file_stem.to_owned(), scenario)

@@ -56,7 +56,7 @@ pub use overlay::{
 };
 pub use panel::{PanelFit, PanelSize, PanelState, PanelTab};
 pub use session::guide::{ChoiceRow, Grade, Guide, TextPanel};
-pub use session::{Heading, Session};
+pub use session::{Heading, NoSuchPage, Session};
 pub use workspace::Workspace;
 
 /// The number of steps that the model checker takes per [`App::tick`]. That many steps take about

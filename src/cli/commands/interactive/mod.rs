@@ -92,7 +92,7 @@ fn open_lesson(
     let (mut library, load_error) = load::load_library();
     let lesson = load::find_or_load_lesson(&mut library, name)?;
     let mut session = Session::resume_lesson(&lesson, &library)?;
-    load::go_to_page(&mut session, &lesson, page)?;
+    session.go_to_named_page(&lesson, page)?;
     run_app(library, Some(session), load_error, flags)
 }
 

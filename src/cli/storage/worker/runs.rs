@@ -10,13 +10,17 @@ use super::Worker;
 use crate::cli::file_io;
 use crate::cli::storage::directory::{RUNS_DIR, file_stem, is_missing, read_file_stamp};
 use crate::cli::storage::run_lock::RunLock;
-use crate::engine::syntax::Scenario;
 use crate::tui::app::{SaveData, SaveFileKey};
 
 impl Worker {
     pub(in crate::cli::storage) fn read_changed_runs(&mut self) -> Vec<SaveData> {
         let files = self.take_changed_files(RUNS_DIR);
-        files.iter().map(|path| read_run_for_listing(path)).collect()
+        let read = |path: &Path| {
+            // A file that can't be read counts as empty, and is therefore listed as unreadable.
+            let text = file_io::read_text(path).unwrap_or_default();
+            SaveData::run_for_listing(&file_stem(path), &text)
+        };
+        files.iter().map(|path| read(path)).collect()
     }
 
     /// Returns the file stems of the runs whose files have disappeared since the last call. Runs
@@ -106,17 +110,5 @@ impl Worker {
         };
         self.locks.insert(run.clone(), lock);
         Ok(())
-    }
-}
-
-/// Reads only the fields that the list of saved runs shows. An unreadable run gets a placeholder
-/// entry, so that the user can open it and see the error.
-fn read_run_for_listing(path: &Path) -> SaveData {
-    let stem = file_stem(path);
-    let parsed =
-        file_io::read_text(path).and_then(|text| Scenario::parse_summary_fields(&stem, &text));
-    match parsed {
-        Ok(summary) => SaveData::Run(stem, summary),
-        Err(_) => SaveData::unreadable_run(&stem),
     }
 }

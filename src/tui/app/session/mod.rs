@@ -82,6 +82,15 @@ pub struct Heading {
     pub position: String,
 }
 
+/// The error for a page number that a lesson doesn't have.
+#[derive(Debug, thiserror::Error)]
+#[error("`{id}` has no page {page}: expected 1 to {page_count}")]
+pub struct NoSuchPage {
+    id: String,
+    page: usize,
+    page_count: usize,
+}
+
 /// Identifies a version of the data that a session saves. Comparing two revisions is cheaper than
 /// serializing a run to find out whether it has changed.
 #[derive(PartialEq, Eq)]
@@ -555,6 +564,25 @@ impl Session {
             self.seek(index);
         }
         index.is_some()
+    }
+
+    /// Moves to the `page` of `lesson` that a link or a command-line argument names, if it names
+    /// one.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the lesson has no such page.
+    pub fn go_to_named_page(
+        &mut self,
+        lesson: &Lesson,
+        page: Option<usize>,
+    ) -> Result<(), NoSuchPage> {
+        match page {
+            Some(page) if !self.go_to_page(page) => {
+                Err(NoSuchPage { id: lesson.id.clone(), page, page_count: lesson.pages.len() })
+            }
+            Some(_) | None => Ok(()),
+        }
     }
 
     /// Moves to a frame of the lesson or a step of the run, stopping at the last one.

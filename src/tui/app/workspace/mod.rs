@@ -298,8 +298,7 @@ impl Workspace {
     }
 
     /// Records `data`, which another Paxoscope window has saved. Progress in the open lesson
-    /// replaces this window's progress, so the caller must first merge this window's progress into
-    /// `data`.
+    /// replaces this window's progress.
     pub(super) fn receive_other_windows_data(&mut self, data: &SaveData) {
         self.library.update_from_saved_data(data);
         let is_on_screen = self.sessions.len() == 1;
