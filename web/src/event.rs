@@ -53,8 +53,13 @@ pub enum Event {
         /// Its new contents, or an empty string if it was removed.
         text: String,
     },
-    /// Writing to local storage has failed for the given reason. `None` means that it works again.
-    SaveError(Option<String>),
+    /// Some writes to local storage have failed, or the last failed write has now succeeded.
+    Unwritten {
+        /// The keys of the entries that are still waiting to be written.
+        keys: Vec<String>,
+        /// Why they can't be written, or `None` if there are no such entries.
+        reason: Option<String>,
+    },
     /// The script wants to tell the user something, such as "Copied a link to this step."
     Notice(String),
 }

@@ -57,7 +57,7 @@ impl Speaker {
             | Event::Home
             | Event::Share
             | Event::Notice(_) => self.unanswered_for = Some(Duration::ZERO),
-            Event::Wheel(_) | Event::StoredByOtherTab { .. } | Event::SaveError(_) => {
+            Event::Wheel(_) | Event::StoredByOtherTab { .. } | Event::Unwritten { .. } => {
                 self.may_have_news = true
             }
             Event::Tick | Event::Resize(_) | Event::TabHidden => {}

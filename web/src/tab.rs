@@ -263,7 +263,11 @@ impl Tab {
                     self.app.receive_other_windows_data(&data);
                 }
             }
-            Event::SaveError(error) => self.app.set_save_error(error),
+            Event::Unwritten { keys, reason } => {
+                let files = keys.iter().filter_map(|key| local_storage::parse_storage_key(key));
+                self.app.set_unwritten_files(files.collect());
+                self.app.announce_if_save_error_changed(reason);
+            }
             Event::Notice(notice) => self.app.notify(notice),
         }
         Ok(Vec::new())

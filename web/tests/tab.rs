@@ -594,10 +594,11 @@ fn lesson_too_long_for_a_link_says_to_send_the_file() {
 #[test]
 fn phone_keeps_warning_that_nothing_is_saved() {
     let mut tab = Browser::default().open("#roles").on_phone();
-    tab.send(Event::SaveError(Some("storage is blocked".to_owned())));
+    let reason = Some("storage is blocked".to_owned());
+    tab.send(Event::Unwritten { keys: vec!["progress/roles".to_owned()], reason });
     tab.press("space space");
     assert!(tab.text().contains("Not saved: storage is blocked."));
-    tab.send(Event::SaveError(None));
+    tab.send(Event::Unwritten { keys: Vec::new(), reason: None });
     assert!(!tab.text().contains("Not saved"));
 }
 

@@ -3,6 +3,7 @@
 //! The app's main parts are a stack of [sessions](Session), an optional [overlay](Overlay), and the
 //! [notice](super::notice) about the last input.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -17,10 +18,10 @@ use super::input::{
     Targets, TypoGuard, check_key_scope, explain_unbound_key, replace_keys,
 };
 use super::key_bar::session_key_hints;
-use super::library::{ContentLibrary, SaveData};
+use super::library::{ContentLibrary, SaveData, SaveFileKey};
 use super::notice::Notice;
 use super::overlay::lists::{
-    delete_run_picker, erase_lesson_work_picker, replace_file_picker, saved_run_picker,
+    delete_run_picker, erase_lesson_work_picker, replace_file_picker, saved_run_picker, update_run_statuses,
 };
 use super::overlay::{HelpScreen, Overlay, OverlayHost, Search, SearchResult, menus};
 use super::panel::{PanelFit, PanelSize, PanelState, PanelTab};
@@ -29,7 +30,6 @@ use super::session::free_play::{FreePlay, navigation};
 use super::session::guide::{TextPanel, page_texts, text_panel};
 use super::session::{Heading, Session};
 use super::workspace::Workspace;
-use super::workspace::save_status::SaveStatus;
 use crate::engine::narration::VoteGrid;
 use crate::engine::sim::Action;
 use crate::engine::syntax::FileError;
@@ -81,7 +81,6 @@ pub struct App {
     /// Whether the screen is drawn with ASCII characters only.
     is_ascii: bool,
     workspace: Workspace,
-    save_status: SaveStatus,
     home: Home,
     overlays: OverlayHost,
     panel: PanelState,
@@ -115,7 +114,7 @@ impl App {
     #[must_use]
     pub fn handle_key(&mut self, key: Key) -> Vec<Effect> {
         match key {
-            Key::Ctrl('c') => return self.save_then_emit(self.save_status.quit_effect()),
+            Key::Ctrl('c') => return self.save_then_emit(self.workspace.save_status().quit_effect()),
             Key::Ctrl('z') => return self.save_then_emit(Effect::Suspend),
             Key::Ctrl('l') => return vec![Effect::RepaintAll],
             _ => {}
@@ -325,7 +324,7 @@ impl App {
         if let Err(error) = &result {
             self.typo_guard = self.typo_guard.after_error(error);
         }
-        self.save_status.forget_warning();
+        self.workspace.save_status_mut().forget_warning();
         self.animate_step_from(before);
         self.workspace.save_unless_run_is_long();
         self.finish_update(result)
@@ -441,7 +440,7 @@ impl App {
             Notify(text) => return Ok(FollowUp::Notice(text)),
             BlankScreen => self.is_screen_blanked = true,
             Quit if workspace.sessions().is_empty() => {
-                return Ok(FollowUp::Effect(self.save_status.quit_effect()));
+                return Ok(FollowUp::Effect(workspace.save_status().quit_effect()));
             }
             Quit => self.close_sessions(Workspace::pop),
         }
@@ -542,7 +541,7 @@ impl App {
     }
 
     fn return_to_saved_runs(&mut self) -> Result<(), InputError> {
-        let list = saved_run_picker(self.workspace.library(), self.workspace.unix_time())?;
+        let list = saved_run_picker(&self.workspace)?;
         self.overlays.return_to_saved_runs(list);
         Ok(())
     }
@@ -706,7 +705,8 @@ impl App {
                 self.notify(format!("Choose another name: {path} {reason}."));
             }
             EffectOutcome::QuitWouldLoseWork(error) => {
-                let warning = self.save_status.warn_before_quitting(error);
+                let warning = self.workspace.save_status_mut().warn_before_quitting(error);
+                self.update_open_list_of_runs();
                 self.show_failure(warning);
             }
             EffectOutcome::Failed(reason) => self.show_failure(reason),
@@ -745,16 +745,25 @@ impl App {
         if error.as_deref() == self.save_error() {
             return false;
         }
-        if let Some(notice) = self.save_status.update_error(error) {
+        if let Some(notice) = self.workspace.save_status_mut().update_error(error) {
             self.notify(notice);
         }
+        self.update_open_list_of_runs();
         true
     }
 
-    /// Sets [`Self::save_error`] without showing a notice. Use this if the front end reports the
-    /// error itself.
-    pub fn set_save_error(&mut self, error: Option<String>) {
-        self.save_status.update_error(error);
+    /// Records that every [`Effect::Save`] so far has been written, except those of `files`. While
+    /// saving fails, the lists of runs mark these files as not saved.
+    pub fn set_unwritten_files(&mut self, files: BTreeSet<SaveFileKey>) {
+        if self.workspace.save_status_mut().set_unwritten(files) {
+            self.update_open_list_of_runs();
+        }
+    }
+
+    fn update_open_list_of_runs(&mut self) {
+        if let Some(list) = self.overlays.picker_mut() {
+            update_run_statuses(list, &self.workspace);
+        }
     }
 
     /// Shows `text` until the next key press.
@@ -815,7 +824,7 @@ impl App {
 
     /// Returns the reason why saving currently fails, or `None` if saving works.
     pub fn save_error(&self) -> Option<&str> {
-        self.save_status.error()
+        self.workspace.save_status().error()
     }
 
     /// Returns the home menu, which is on screen while no session is open.

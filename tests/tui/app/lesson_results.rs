@@ -236,9 +236,9 @@ fn reopened_lesson_points_to_the_result_unless_it_was_only_clicked_through() {
 #[test]
 fn result_screen_says_how_to_hand_in_an_unsaved_result() {
     let mut tui = sample_page(1);
-    tui.app.set_save_error(Some("the disk is full".to_owned()));
+    tui.app.announce_if_save_error_changed(Some("the disk is full".to_owned()));
     tui.press("end").shows("quit and copy what Paxoscope prints").does_not_show("paxoscope lesson");
-    tui.app.set_save_error(None);
+    tui.app.announce_if_save_error_changed(None);
     tui.shows("paxoscope lesson");
 }
 

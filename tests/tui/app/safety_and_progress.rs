@@ -224,7 +224,7 @@ fn requested_switch_to_crashed_acceptors_is_a_risk_even_if_its_client_forgets_it
 #[test]
 fn violation_does_not_hide_that_the_run_is_not_saved() {
     let mut tui = sandbox_after("option bugs +amnesia");
-    tui.app.set_save_error(Some("the disk is full".to_owned()));
+    tui.app.announce_if_save_error_changed(Some("the disk is full".to_owned()));
     tui.press("B end").shows("SAFETY VIOLATION").shows("not saved");
 }
 

@@ -288,3 +288,22 @@ fn unnamed_runs_are_listed_by_their_last_step() {
     tui.press("> z > p L 0 end q").click_on("Saved runs");
     tui.shows("▸L0 is preempted").shows("  L0 becomes active (3 acceptors");
 }
+
+#[test]
+fn no_run_is_called_saved_while_its_write_is_failing() {
+    let rows_not_saved = |tui: &Tui| tui.text().matches("not saved").count();
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("c A 0 z").shows("The earlier one is in Saved runs.");
+    tui.app.set_unwritten_files([].into());
+
+    tui.press("c A 1 q 5");
+    assert_eq!(rows_not_saved(&tui), 0);
+    tui.app.announce_if_save_error_changed(Some("the disk is full".to_owned()));
+    assert_eq!(rows_not_saved(&tui), 1, "{}", tui.text());
+
+    tui.press("enter z").shows("Some work is not saved").does_not_show("in Saved runs");
+    tui.press("q 5");
+    assert_eq!(rows_not_saved(&tui), 2, "{}", tui.text());
+    tui.app.set_unwritten_files([].into());
+    assert_eq!(rows_not_saved(&tui), 0);
+}

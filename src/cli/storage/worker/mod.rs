@@ -57,6 +57,8 @@ impl ReportRequest {
 pub(super) struct DiskReport {
     /// Why saving failed or is late, or `None` if everything was written in time.
     pub(super) error: Option<String>,
+    /// The files that are still waiting to be written.
+    pub(super) unwritten: BTreeSet<SaveFileKey>,
     /// A sentence that tells the user that a file was moved to a backup.
     pub(super) notice: Option<String>,
     /// What other windows have saved, oldest first. A saved run may lack its recorded steps,
@@ -141,6 +143,7 @@ impl Worker {
         });
         DiskReport {
             error: error.map(|error| error.to_string()),
+            unwritten: self.pending_writes.keys().cloned().collect(),
             notice: self.notice.take(),
             changes,
             deleted_runs,

@@ -59,10 +59,9 @@ pub(crate) fn new_run(workspace: &mut Workspace) -> UpdateResult {
         });
     }
     let play = session.read_as_free_play(options::new_run)?;
-    let notice = options::with_reminders(
-        "Started a new run with the same settings. The earlier one is in Saved runs.",
-        &play,
-    );
+    let earlier_run = workspace.save_status().describe_replaced_run("earlier one");
+    let notice = format!("Started a new run with the same settings. {earlier_run}");
+    let notice = options::with_reminders(&notice, &play);
     // Force a save of the old run. If it was opened from a file and hasn't changed, it isn't among
     // the saved runs yet.
     workspace.mark_unsaved();

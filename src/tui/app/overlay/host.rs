@@ -29,6 +29,13 @@ impl OverlayHost {
         self.open.as_ref()
     }
 
+    pub(crate) const fn picker_mut(&mut self) -> Option<&mut Picker> {
+        match &mut self.open {
+            Some(Overlay::Picker(picker)) => Some(picker),
+            Some(_) | None => None,
+        }
+    }
+
     pub(crate) fn command_history(&self) -> &[String] {
         &self.command_history
     }

@@ -26,7 +26,6 @@ pub(crate) fn overlay_for(
     shows_outcome: bool,
     command_history: &[String],
 ) -> Result<Overlay, InputError> {
-    let (library, unix_time) = (workspace.library(), workspace.unix_time());
     let session = || workspace.session();
     let prompt_for = |purpose| command_line(purpose, workspace, command_history);
     Ok(match menu {
@@ -35,9 +34,9 @@ pub(crate) fn overlay_for(
             InputDevice::Touch => HelpScreen::new(HelpPage::Legend).into(),
         },
         Menu::Faq => faq_overlay(workspace),
-        Menu::Jump => jump_picker(session()?, library, unix_time).into(),
-        Menu::Lessons => lesson_picker(library).into(),
-        Menu::SavedRuns => saved_run_picker(library, unix_time)?.into(),
+        Menu::Jump => jump_picker(session()?, workspace).into(),
+        Menu::Lessons => lesson_picker(workspace.library()).into(),
+        Menu::SavedRuns => saved_run_picker(workspace)?.into(),
         Menu::Faults => Overlay::FaultMenu(FaultMenu::new(workspace, &session()?.scene_input())),
         Menu::Bugs => bug_overlay(session()?)?,
         Menu::Options => {

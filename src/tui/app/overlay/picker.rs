@@ -238,6 +238,15 @@ impl Picker {
         }
     }
 
+    /// Replaces the status of each entry for whose command `status_for` returns one.
+    pub(super) fn update_statuses(&mut self, status_for: impl Fn(&AppCommand) -> Option<String>) {
+        for entry in &mut self.entries {
+            if let Some(status) = entry.command.as_ref().and_then(&status_for) {
+                entry.status = status;
+            }
+        }
+    }
+
     /// Returns the index of the selected entry among [`Self::visible_entries`].
     pub const fn selected(&self) -> usize {
         self.selected

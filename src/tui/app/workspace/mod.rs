@@ -5,7 +5,7 @@
 //! and applies the change there.
 
 mod autosaver;
-pub(super) mod save_status;
+mod save_status;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,6 +18,7 @@ use super::session::{Session, load_scenario};
 use crate::engine::syntax::{FileError, Scenario};
 use crate::lesson::format::Lesson;
 use autosaver::Autosaver;
+use save_status::SaveStatus;
 
 /// The library and the open sessions. A session is saved before it closes, and before another
 /// session opens on top of it.
@@ -28,6 +29,7 @@ pub struct Workspace {
     /// The last one is on screen.
     sessions: Vec<Session>,
     autosaver: Autosaver,
+    save_status: SaveStatus,
     /// Why the newest version of a lesson's file doesn't load.
     reload_error: Option<FileError>,
     /// The file operations that the caller has yet to receive.
@@ -51,6 +53,14 @@ impl Workspace {
 
     pub(super) const fn set_unix_time(&mut self, seconds: u64) {
         self.unix_time = seconds;
+    }
+
+    pub(super) const fn save_status(&self) -> &SaveStatus {
+        &self.save_status
+    }
+
+    pub(super) const fn save_status_mut(&mut self) -> &mut SaveStatus {
+        &mut self.save_status
     }
 
     pub(super) fn forget_run(&mut self, file_stem: &str) {
@@ -201,9 +211,10 @@ impl Workspace {
         let added = if was_free_play && has_other_steps {
             let file = self.autosaver.new_run_file();
             self.session_mut()?.set_file(file);
-            "This run now has a second leader, L1. The original is in Saved runs."
+            let original = self.save_status.describe_replaced_run("original");
+            format!("This run now has a second leader, L1. {original}")
         } else {
-            "A second leader, L1, has been added to this run."
+            "A second leader, L1, has been added to this run.".to_owned()
         };
         self.mark_unsaved();
         Ok(match follow_up {
@@ -336,6 +347,7 @@ impl Workspace {
         {
             data.set_time(self.unix_time);
             self.library.update_from_saved_data(&data);
+            self.save_status.record_save(data.file_key());
             self.effects.push(Effect::Save(Box::new(data)));
         }
     }

@@ -1,6 +1,9 @@
 //! Tracks whether saving is failing, and warns the user before they quit with unsaved work.
 
+use std::collections::BTreeSet;
+
 use crate::tui::app::effect::Effect;
+use crate::tui::app::library::SaveFileKey;
 
 /// The reason why saving fails, if it does.
 ///
@@ -9,12 +12,42 @@ use crate::tui::app::effect::Effect;
 #[derive(Default)]
 pub(crate) struct SaveStatus {
     error: Option<String>,
+    /// The files whose latest version may not have been written: those that the front end last
+    /// reported as unwritten, and those that the app has saved since that report.
+    unwritten: BTreeSet<SaveFileKey>,
     has_just_warned: bool,
 }
 
 impl SaveStatus {
     pub(crate) fn error(&self) -> Option<&str> {
         self.error.as_deref()
+    }
+
+    /// Returns `true` if saving fails, and the latest version of `file` is still to be written.
+    pub(crate) fn is_unsaved(&self, file: &SaveFileKey) -> bool {
+        self.error.is_some() && self.unwritten.contains(file)
+    }
+
+    /// Records that the front end has been asked to write `file`.
+    pub(crate) fn record_save(&mut self, file: SaveFileKey) {
+        self.unwritten.insert(file);
+    }
+
+    /// Records that the front end has written everything but `files`. Returns `true` if that
+    /// changes the result of [`Self::is_unsaved`].
+    pub(crate) fn set_unwritten(&mut self, files: BTreeSet<SaveFileKey>) -> bool {
+        let has_changed = self.error.is_some() && self.unwritten != files;
+        self.unwritten = files;
+        has_changed
+    }
+
+    /// Returns the sentence that says where to find the run that has just been replaced. `run` is
+    /// a phrase such as "earlier one".
+    pub(crate) fn describe_replaced_run(&self, run: &str) -> String {
+        match self.error {
+            Some(_) => format!("Some work is not saved, so the {run} may be lost."),
+            None => format!("The {run} is in Saved runs."),
+        }
     }
 
     /// Returns the effect of an attempt to quit.

@@ -12,11 +12,12 @@ use crate::tui::app::overlay::{Picker, PickerEntry};
 use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::session::guide::{AfterLastFrame, Guide};
 use crate::tui::app::session::{Mode, Session};
+use crate::tui::app::workspace::Workspace;
 
 /// Maximum number of other runs in the list.
 const MAX_OTHER_RUNS: usize = 200;
 
-pub(crate) fn jump_picker(session: &Session, library: &ContentLibrary, unix_time: u64) -> Picker {
+pub(crate) fn jump_picker(session: &Session, workspace: &Workspace) -> Picker {
     let play = match session.mode() {
         Mode::FreePlay(play) => play,
         Mode::Guided(guide) => return page_picker(guide),
@@ -25,8 +26,8 @@ pub(crate) fn jump_picker(session: &Session, library: &ContentLibrary, unix_time
     entries.extend(caption_entries(play.run()));
     entries.extend(branch_entries(play.view(), play.run()));
     if !session.is_experiment() {
-        let others = other_runs(session, library).take(MAX_OTHER_RUNS);
-        entries.extend(others.map(|run| saved_run_entry(run, unix_time).with_group("Other runs")));
+        let others = other_runs(session, workspace.library()).take(MAX_OTHER_RUNS);
+        entries.extend(others.map(|run| saved_run_entry(run, workspace).with_group("Other runs")));
     }
     Picker::new("Jump to a step number or event", entries)
         .with_entry_from_typed_text(entry_for_step_number)

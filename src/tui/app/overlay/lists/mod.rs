@@ -14,7 +14,8 @@ use crate::engine::wording::format_count;
 use crate::lesson::format::{Lesson, escape_markdown};
 use crate::lesson::pseudocode_with_lesson_links;
 use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint};
-use crate::tui::app::library::{ContentLibrary, SavedRun};
+use crate::tui::app::library::{ContentLibrary, SaveFileKey, SavedRun};
+use crate::tui::app::workspace::Workspace;
 
 /// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
 pub(crate) fn lesson_picker(library: &ContentLibrary) -> Picker {
@@ -54,11 +55,9 @@ fn run_group(run: &SavedRun) -> (u8, &'static str) {
     }
 }
 
-/// Returns a picker of the [`saved_runs_in_display_order`], with their ages as of `unix_time`.
-pub(crate) fn saved_run_picker(
-    library: &ContentLibrary,
-    unix_time: u64,
-) -> Result<Picker, InputError> {
+/// Returns a picker of the [`saved_runs_in_display_order`].
+pub(crate) fn saved_run_picker(workspace: &Workspace) -> Result<Picker, InputError> {
+    let library = workspace.library();
     if library.saved_runs().is_empty() {
         return Err(InputError::NoSavedRuns);
     }
@@ -66,7 +65,7 @@ pub(crate) fn saved_run_picker(
         let ask = AppCommand::AskToDeleteRun(run.file_stem.clone());
         let delete = KeyHint::shortcut(Key::Delete, "delete", ask);
         let (_rank, heading) = run_group(run);
-        saved_run_entry(run, unix_time)
+        saved_run_entry(run, workspace)
             .with_group(heading)
             .with_detail(describe_run(run))
             .with_shortcuts(vec![delete])
@@ -74,11 +73,29 @@ pub(crate) fn saved_run_picker(
     Ok(Picker::new("Saved runs, newest first", entries.collect()).with_filtering_enabled())
 }
 
-/// Returns the entry that opens `run`, with its age as of `unix_time`.
-pub(crate) fn saved_run_entry(run: &SavedRun, unix_time: u64) -> PickerEntry {
-    let age = |saved_at| format_age(unix_time.saturating_sub(saved_at));
+/// Returns the entry that opens `run`.
+pub(crate) fn saved_run_entry(run: &SavedRun, workspace: &Workspace) -> PickerEntry {
     PickerEntry::new(run.label(), AppCommand::OpenSavedRun(run.file_stem.clone()))
-        .with_status(run.saved_at.map(age).unwrap_or_default())
+        .with_status(run_status(run, workspace))
+}
+
+/// Brings the status of each run in `list` up to date.
+pub(crate) fn update_run_statuses(list: &mut Picker, workspace: &Workspace) {
+    list.update_statuses(|command| match command {
+        AppCommand::OpenSavedRun(stem) => {
+            workspace.library().find_run(stem).map(|run| run_status(run, workspace))
+        }
+        _ => None,
+    });
+}
+
+/// Says how long ago `run` was saved, or that saving it has failed.
+fn run_status(run: &SavedRun, workspace: &Workspace) -> String {
+    if workspace.save_status().is_unsaved(&SaveFileKey::Run(run.file_stem.clone())) {
+        return "not saved".to_owned();
+    }
+    let age = |saved_at| format_age(workspace.unix_time().saturating_sub(saved_at));
+    run.saved_at.map(age).unwrap_or_default()
 }
 
 /// Says how long ago something happened, in the largest unit that fits: `5 min ago`, `2 days ago`.
