@@ -3,11 +3,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use miniz_oxide::deflate::compress_to_vec;
-use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use paxoscope::lesson::split_page_suffix;
+
+use crate::deflate::{compress, decompress};
 
 /// The longest link that embeds a run. Email and chat programs tend to cut off longer links.
 pub(crate) const MAX_RUN_LINK_BYTES: usize = 2_000;
@@ -33,7 +31,7 @@ pub(crate) enum Link {
     TimedSandbox,
     /// `#slides` or `#slides/13`: a lesson, at its saved position or at the given page.
     Lesson { id: String, page: Option<usize> },
-    /// `#1,…`: the text of a lesson or scenario file, deflated and encoded as base64url.
+    /// `#1,…`: the text of a lesson or scenario file, [compressed](crate::deflate).
     File(String),
 }
 
@@ -63,7 +61,7 @@ impl FromStr for Link {
             return Err(DamagedLink);
         }
         if let Some((format, encoded)) = name.split_once(',') {
-            let text = decode_file(encoded).filter(|_| format == FORMAT_VERSION);
+            let text = decompress(encoded, MAX_FILE_BYTES).filter(|_| format == FORMAT_VERSION);
             return text.map(Self::File).ok_or(DamagedLink);
         }
         let name = name.to_ascii_lowercase();
@@ -88,19 +86,9 @@ impl fmt::Display for Link {
                 Some(page) => write!(f, "#{id}/{page}"),
                 None => write!(f, "#{id}"),
             },
-            Self::File(text) => write!(f, "#{FORMAT_VERSION},{}", encode_file(text)),
+            Self::File(text) => write!(f, "#{FORMAT_VERSION},{}", compress(text, COMPRESSION_LEVEL)),
         }
     }
-}
-
-fn encode_file(text: &str) -> String {
-    URL_SAFE_NO_PAD.encode(compress_to_vec(text.as_bytes(), COMPRESSION_LEVEL))
-}
-
-fn decode_file(encoded: &str) -> Option<String> {
-    let deflated = URL_SAFE_NO_PAD.decode(encoded).ok()?;
-    let bytes = decompress_to_vec_with_limit(&deflated, MAX_FILE_BYTES).ok()?;
-    String::from_utf8(bytes).ok()
 }
 
 #[cfg(test)]

@@ -3,11 +3,19 @@
 //!
 //! Only `page.js` can change the storage, so the methods here return *writes*, which are entries
 //! for the script to store. Writing an empty string removes the entry.
+//!
+//! A browser stores about five million characters, and the text of a long run can take a million.
+//! Runs are therefore [compressed](crate::deflate), although an entry may also hold a run's plain
+//! text. `page.js` limits the total size of the runs, so that they leave room for the progress.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
+use paxoscope::engine::syntax::Scenario;
 use paxoscope::lesson::format::Lesson;
 use paxoscope::tui::app::{ContentLibrary, SaveData, SaveFileKey};
+
+use crate::deflate;
 
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";
@@ -15,6 +23,18 @@ const LESSON_PREFIX: &str = "lesson/";
 /// The key of a special entry, whose value is the key of the most recently saved lesson progress.
 /// This entry is needed because local storage has no modification times.
 const LATEST_PROGRESS_KEY: &str = "latest-progress";
+
+/// The beginning of an entry that holds a compressed run. No run's plain text begins like this.
+const COMPRESSED_PREFIX: &str = "deflate,";
+/// The fastest level, because a run is saved twice a second during autoplay.
+const COMPRESSION_LEVEL: u8 = 1;
+/// The maximum size of a run after decompression. It is the same as the limit on a run's file.
+const MAX_RUN_BYTES: usize = 64 << 20;
+/// How much of a run is decompressed in order to list it. This holds the summary of any run that
+/// doesn't have hundreds of captions or names.
+const SUMMARY_BYTES: usize = 16 << 10;
+/// Runs in plain text are left as they are, unless they take more room than this in total.
+const MAX_PLAIN_RUN_BYTES: usize = 200_000;
 
 /// Entries of local storage, by key.
 pub(crate) type Entries = BTreeMap<String, String>;
@@ -41,9 +61,31 @@ pub(crate) fn parse_storage_key(key: &str) -> Option<SaveFileKey> {
 /// if it holds progress that doesn't parse.
 fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
     match parse_storage_key(key).filter(|_| !text.is_empty())? {
-        SaveFileKey::Run(name) => Some(SaveData::run_for_listing(&name, text)),
+        SaveFileKey::Run(name) => Some(run_for_listing(&name, text)),
         progress @ SaveFileKey::LessonProgress(_) => progress.parse(text).ok(),
     }
+}
+
+fn run_for_listing(name: &str, entry: &str) -> SaveData {
+    if let Some(encoded) = entry.strip_prefix(COMPRESSED_PREFIX)
+        && let beginning = deflate::decompress_beginning(encoded, SUMMARY_BYTES)
+        && let Ok(summary) = Scenario::parse_summary_fields(name, &beginning)
+    {
+        return SaveData::Run(name.to_owned(), summary);
+    }
+    SaveData::run_for_listing(name, &plain_text(entry))
+}
+
+fn compress_run(text: &str) -> String {
+    format!("{COMPRESSED_PREFIX}{}", deflate::compress(text, COMPRESSION_LEVEL))
+}
+
+/// Returns the text in `entry`, decompressed if necessary. A damaged entry is returned as it is,
+/// and then fails to parse.
+fn plain_text(entry: &str) -> Cow<'_, str> {
+    let encoded = entry.strip_prefix(COMPRESSED_PREFIX);
+    let text = encoded.and_then(|encoded| deflate::decompress(encoded, MAX_RUN_BYTES));
+    text.map_or(Cow::Borrowed(entry), Cow::Owned)
 }
 
 /// Returns the key of the entry that holds the source of a custom lesson.
@@ -90,10 +132,32 @@ impl LocalStorage {
         Self { entries, keys_written_here: BTreeSet::new() }
     }
 
+    /// Returns the writes that compress the runs that are stored as plain text, if those runs take
+    /// much of the storage. Otherwise they could leave no room for new runs, or for progress.
+    pub(crate) fn compress_plain_runs(&mut self) -> Entries {
+        let plain_runs = self.entries.iter().filter(|(key, entry)| {
+            key.starts_with(RUN_PREFIX) && !entry.starts_with(COMPRESSED_PREFIX)
+        });
+        if plain_runs.clone().map(|(_, text)| text.len()).sum::<usize>() <= MAX_PLAIN_RUN_BYTES {
+            return Entries::new();
+        }
+        let compress_if_shorter = |(key, text): (&String, &String)| {
+            let entry = compress_run(text);
+            (entry.len() < text.chars().count()).then(|| (key.clone(), entry))
+        };
+        let writes: Entries = plain_runs.filter_map(compress_if_shorter).collect();
+        self.entries.extend(writes.clone());
+        writes
+    }
+
+    pub(crate) fn contains(&self, work: &SaveFileKey) -> bool {
+        self.entries.contains_key(&storage_key(work))
+    }
+
     /// Returns the text of the run `name`.
-    pub(crate) fn saved_run(&self, name: &str) -> Option<&str> {
+    pub(crate) fn saved_run(&self, name: &str) -> Option<Cow<'_, str>> {
         let key = storage_key(&SaveFileKey::Run(name.to_owned()));
-        self.entries.get(&key).map(String::as_str)
+        self.entries.get(&key).map(|entry| plain_text(entry))
     }
 
     /// Records an entry that another tab has written, and returns the work that the entry holds.
@@ -120,21 +184,24 @@ impl LocalStorage {
     ) -> Option<(String, String)> {
         let key = storage_key(work);
         let old = self.entries.get(&key)?;
-        let is_unreadable = !self.keys_written_here.contains(&key) && work.parse(old).is_err();
+        let is_unreadable = !self.keys_written_here.contains(&key) && work.parse(&plain_text(old)).is_err();
         is_unreadable.then(|| (format!("unreadable/{tab_id}/{key}"), old.clone()))
     }
 
     /// Returns the writes that save `data`. Call [`Self::backup_entry_if_unreadable`] first.
     pub(crate) fn save(&mut self, data: &SaveData) -> Entries {
-        let (work, text) = (data.file_key(), data.to_ron());
-        let key = storage_key(&work);
-        self.keys_written_here.insert(key.clone());
-        self.entries.insert(key.clone(), text.clone());
+        let key = storage_key(&data.file_key());
         let mut writes = Entries::new();
-        if let SaveFileKey::LessonProgress(_) = work {
-            writes.insert(LATEST_PROGRESS_KEY.to_owned(), key.clone());
-        }
-        writes.insert(key, text);
+        let entry = match data {
+            SaveData::Run(..) => compress_run(&data.to_ron()),
+            SaveData::LessonProgress(_) => {
+                writes.insert(LATEST_PROGRESS_KEY.to_owned(), key.clone());
+                data.to_ron()
+            }
+        };
+        self.keys_written_here.insert(key.clone());
+        self.entries.insert(key.clone(), entry.clone());
+        writes.insert(key, entry);
         writes
     }
 }

@@ -218,7 +218,7 @@ impl Tab {
     fn storage_key_for_reload(&self) -> Option<String> {
         let work = self.app.workspace().current_save_file_key()?;
         match work {
-            SaveFileKey::Run(name) if self.storage.saved_run(name).is_none() => None,
+            SaveFileKey::Run(_) if !self.storage.contains(work) => None,
             SaveFileKey::Run(_) | SaveFileKey::LessonProgress(_) => {
                 Some(local_storage::storage_key(work))
             }
@@ -341,6 +341,7 @@ impl Tab {
         app.set_unix_time(self.app.workspace().unix_time());
         self.app = app;
         self.storage = LocalStorage::new(startup.stored);
+        self.response.writes.extend(self.storage.compress_plain_runs());
         self.navigate(startup.entry)
     }
 
@@ -367,7 +368,7 @@ impl Tab {
         // No lock is needed, because this tab gets an event if another tab writes the run.
         let has_exclusive_access = true;
         let result =
-            self.app.open_saved_run(name, self.storage.saved_run(name)?, has_exclusive_access);
+            self.app.open_saved_run(name, &self.storage.saved_run(name)?, has_exclusive_access);
         Some(result.unwrap_or_else(|error| {
             self.report(EffectOutcome::Failed(error.to_string()));
             Vec::new()

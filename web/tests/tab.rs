@@ -13,6 +13,7 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
+use paxoscope::engine::syntax::{Caption, Scenario};
 use paxoscope::lesson::{LessonProgress, built_in_lessons};
 use paxoscope::tui::app::{BINDINGS, KeyScope};
 use paxoscope_web::{Event, HistoryEntry, HistoryUpdate, Layout, Response, Startup, Tab};
@@ -155,6 +156,10 @@ impl TestTab {
         strip_tags(&self.response.screen.grid.join("\n"))
     }
 
+    fn scenario(&self) -> Scenario {
+        self.inner.app().session().unwrap().to_scenario()
+    }
+
     fn step_number(&self) -> u32 {
         self.inner.app().scene().unwrap().run_view.run.step_number()
     }
@@ -278,7 +283,7 @@ fn two_tabs_save_one_run_under_their_own_keys() {
     assert_eq!(first.reload().step_number(), 2);
     first.press("c A 2 space");
     for (tab, step) in [(first, "crash A2"), (second, "crash A1")] {
-        let run = browser.stored(tab.entry().open_work.as_ref().unwrap());
+        let run = tab.reload().scenario().to_ron();
         assert!(run.contains(step), "{run}");
     }
 }
@@ -400,6 +405,55 @@ fn unreadable_run_is_listed_and_kept() {
     tab.press("j");
     assert!(tab.text().contains("Unreadable file: other"), "{}", tab.text());
     assert_eq!(browser.stored("run/other"), other_format);
+}
+
+#[test]
+fn damaged_compressed_run_is_listed_and_kept() {
+    let browser = Browser::default();
+    let mut tab = browser.open("#sandbox");
+    tab.press("> >");
+    let entry = browser.stored(tab.entry().open_work.as_ref().unwrap());
+    for damaged in [&entry[..entry.len() / 8], "deflate,", "deflate,ä"] {
+        browser.storage.borrow_mut().insert("run/cut".to_owned(), damaged.to_owned());
+        let mut tab = browser.open("").on_phone();
+        tab.press("5");
+        tab.tap("Unreadable file: cut");
+        assert!(tab.inner.app().session().is_none());
+        assert_eq!(browser.stored("run/cut"), damaged);
+    }
+}
+
+#[test]
+fn run_with_a_very_long_summary_is_listed_with_all_its_captions() {
+    let browser = Browser::default();
+    let mut tab = browser.open("#timed");
+    tab.press("g");
+    tab.wait(5);
+    let caption = |step| Caption { run: 0, step, text: "é".repeat(60) };
+    let scenario = Scenario { captions: (1..=200).map(caption).collect(), ..tab.scenario() };
+    tab.send(Event::OpenFile { name: "captions.ron".to_owned(), text: scenario.to_ron() });
+    let later = browser.open("");
+    let runs = later.inner.app().workspace().library().saved_runs();
+    assert!(runs.iter().any(|run| run.captions.len() == 200));
+}
+
+#[test]
+fn plain_runs_are_compressed_only_if_they_take_much_room_and_open_unchanged() {
+    let mut author = Browser::default().open("#timed");
+    author.press("g");
+    author.wait(5);
+    let text = author.scenario().to_ron();
+    for (count, is_compressed) in [(1, false), (200_000 / text.len() + 1, true)] {
+        let browser = Browser::default();
+        let entries = (0..count).map(|number| (format!("run/{number}"), text.clone()));
+        browser.storage.borrow_mut().extend(entries);
+        browser.open("");
+        assert_eq!(browser.stored("run/0").len() < text.len(), is_compressed);
+        let entry = HistoryEntry { fragment: String::new(), open_work: Some("run/0".to_owned()) };
+        let tab = browser.load(entry);
+        assert_eq!(tab.scenario().to_ron(), text);
+        assert_eq!(tab.inner.app().workspace().library().saved_runs().len(), count);
+    }
 }
 
 #[test]
