@@ -86,7 +86,9 @@ impl fmt::Display for Link {
                 Some(page) => write!(f, "#{id}/{page}"),
                 None => write!(f, "#{id}"),
             },
-            Self::File(text) => write!(f, "#{FORMAT_VERSION},{}", compress(text, COMPRESSION_LEVEL)),
+            Self::File(text) => {
+                write!(f, "#{FORMAT_VERSION},{}", compress(text, COMPRESSION_LEVEL))
+            }
         }
     }
 }

@@ -184,7 +184,8 @@ impl LocalStorage {
     ) -> Option<(String, String)> {
         let key = storage_key(work);
         let old = self.entries.get(&key)?;
-        let is_unreadable = !self.keys_written_here.contains(&key) && work.parse(&plain_text(old)).is_err();
+        let is_unreadable =
+            !self.keys_written_here.contains(&key) && work.parse(&plain_text(old)).is_err();
         is_unreadable.then(|| (format!("unreadable/{tab_id}/{key}"), old.clone()))
     }
 

@@ -21,7 +21,8 @@ use super::key_bar::session_key_hints;
 use super::library::{ContentLibrary, SaveData, SaveFileKey};
 use super::notice::Notice;
 use super::overlay::lists::{
-    delete_run_picker, erase_lesson_work_picker, replace_file_picker, saved_run_picker, update_run_statuses,
+    delete_run_picker, erase_lesson_work_picker, replace_file_picker, saved_run_picker,
+    update_run_statuses,
 };
 use super::overlay::{HelpScreen, Overlay, OverlayHost, Search, SearchResult, menus};
 use super::panel::{PanelFit, PanelSize, PanelState, PanelTab};
@@ -114,7 +115,9 @@ impl App {
     #[must_use]
     pub fn handle_key(&mut self, key: Key) -> Vec<Effect> {
         match key {
-            Key::Ctrl('c') => return self.save_then_emit(self.workspace.save_status().quit_effect()),
+            Key::Ctrl('c') => {
+                return self.save_then_emit(self.workspace.save_status().quit_effect());
+            }
             Key::Ctrl('z') => return self.save_then_emit(Effect::Suspend),
             Key::Ctrl('l') => return vec![Effect::RepaintAll],
             _ => {}

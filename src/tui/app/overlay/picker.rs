@@ -357,6 +357,11 @@ impl Picker {
         self.selected_entry().and_then(|entry| entry.confirm_label).unwrap_or("open")
     }
 
+    /// Returns `true` if Delete works on some entry.
+    pub fn has_deletable_entry(&self) -> bool {
+        self.entries.iter().flat_map(|entry| &entry.shortcuts).any(|hint| hint.key == Key::Delete)
+    }
+
     /// Returns the extra keys that work on the selected entry, such as Delete on a saved run.
     pub(super) fn shortcuts(&self) -> &[KeyHint] {
         self.selected_entry().map_or(&[], |entry| &entry.shortcuts)
