@@ -7,6 +7,7 @@ mod lesson;
 mod markdown;
 mod page;
 mod strings;
+mod tokens;
 
 pub use lesson::{CoursePart, Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
 pub use markdown::{

@@ -6,20 +6,8 @@
 //! Some mistakes with either kind are valid RON, and can't be recognized once the parser has
 //! decoded the string.
 
-use std::iter::from_fn;
-
+use super::tokens::{StringLiteral, Token, tokens, unescaped_chars};
 use crate::engine::syntax::{BACKSLASH_ADVICE, FileError, TextPosition, UNCLOSED_STRING_ADVICE};
-
-/// A string literal in a RON document.
-struct StringLiteral<'a> {
-    /// The byte offset of `contents` in the document.
-    offset: usize,
-    /// The text between the delimiters, with its escape sequences.
-    contents: &'a str,
-    /// For a raw string, the `#` signs in one of its delimiters. This is `None` for an ordinary
-    /// string.
-    raw_hashes: Option<&'a str>,
-}
 
 impl StringLiteral<'_> {
     /// Returns the first mistake in this literal, as a byte offset in the document and a message.
@@ -83,49 +71,10 @@ impl PlaceInText {
     }
 }
 
-/// Returns the string literals of `source` from the byte offset `cursor` on, except for those in
-/// comments. The iterator stops at a string or a comment that is never closed.
-fn string_literals(source: &str, mut cursor: usize) -> impl Iterator<Item = StringLiteral<'_>> {
-    from_fn(move || {
-        let quote = next_quote_outside_comments(source, cursor)?;
-        let before_hashes = source[..quote].trim_end_matches('#');
-        let raw_hashes = before_hashes.ends_with('r').then(|| &source[before_hashes.len()..quote]);
-        let offset = quote + 1;
-        let rest = &source[offset..];
-        let length = match raw_hashes {
-            Some(hashes) => rest.find(&format!("\"{hashes}"))?,
-            None => unescaped_chars(rest).find(|&(_, char)| char == '"')?.0,
-        };
-        cursor = offset + length + 1;
-        Some(StringLiteral { offset, contents: &rest[..length], raw_hashes })
-    })
-}
-
-/// Returns the byte offset of the first quotation mark at or after `cursor`, skipping comments.
-fn next_quote_outside_comments(source: &str, mut cursor: usize) -> Option<usize> {
-    // Block comments can be nested.
-    let mut depth = 0;
-    loop {
-        let rest = source.as_bytes().get(cursor..)?;
-        match rest {
-            [b'"', ..] if depth == 0 => return Some(cursor),
-            [b'/', b'/', ..] if depth == 0 => cursor += source[cursor..].find('\n')?,
-            [b'/', b'*', ..] => (depth, cursor) = (depth + 1, cursor + 2),
-            [b'*', b'/', ..] if depth > 0 => (depth, cursor) = (depth - 1, cursor + 2),
-            _ => cursor += 1,
-        }
-    }
-}
-
-/// Returns the characters of `text` with their byte offsets, skipping each character that a
-/// backslash escapes.
-fn unescaped_chars(text: &str) -> impl Iterator<Item = (usize, char)> {
-    let mut chars = text.char_indices();
-    from_fn(move || {
-        let (index, char) = chars.next()?;
-        if char == '\\' {
-            chars.next();
-        }
-        Some((index, char))
+/// Returns the string literals of `source` from the byte offset `start` on.
+fn string_literals(source: &str, start: usize) -> impl Iterator<Item = StringLiteral<'_>> {
+    tokens(source, start).filter_map(|(token, _)| match token {
+        Token::String(literal) => Some(literal),
+        Token::Comment | Token::Word | Token::Other => None,
     })
 }
