@@ -8,7 +8,7 @@ use std::error::Error;
 use std::time::Duration;
 
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::lesson::format::{Lesson, is_lesson_source};
+use paxoscope::lesson::format::{Lesson, is_lesson_source, source_for_students};
 use paxoscope::tui::app::{
     App, ClickTarget, ContentLibrary, Effect, EffectOutcome, InputDevice, LaunchSettings, SaveData,
     SaveFileKey, Session,
@@ -165,14 +165,14 @@ impl Tab {
     }
 
     /// Returns the URL fragment for the address bar. For a custom lesson, the fragment contains the
-    /// lesson's source, so that the URL works in any browser. Returns an empty string if that
-    /// lesson is too long for a link, or if nothing is open.
+    /// lesson's [source](source_for_students), so that the URL works in any browser. Returns an
+    /// empty string if that lesson is too long for a link, or if nothing is open.
     fn address_fragment(&self) -> String {
         let custom_lessons = self.app.workspace().library().custom_lessons();
         let link = match self.link_to_open_work() {
             Some(Link::Lesson { id, page }) => {
                 match custom_lessons.iter().find(|lesson| lesson.id == id) {
-                    Some(lesson) => Some(Link::File(lesson.source().to_owned())),
+                    Some(lesson) => Some(Link::File(source_for_students(lesson))),
                     None => Some(Link::Lesson { id, page }),
                 }
             }
@@ -422,11 +422,11 @@ impl Tab {
             self.app.session().ok_or("First open the lesson or the run that you want to share.")?;
         let lesson = session.frame().map(|frame| &frame.lesson);
         if let Some(lesson) = lesson.filter(|lesson| !built_in_lessons().contains(lesson)) {
-            let link = Link::File(lesson.source().to_owned());
+            let link = Link::File(source_for_students(lesson));
             let fragment = link.to_fragment_if_fits(MAX_LESSON_LINK_BYTES).ok_or(
                 "This lesson is too long for a link. Please send your students the file instead.",
             )?;
-            let notice = "Copied a link that contains this whole lesson.";
+            let notice = "Copied a link that contains this lesson.";
             self.response.link = Some(SharedLink { fragment, notice });
             return Ok(());
         }

@@ -13,6 +13,7 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
+use miniz_oxide::inflate::decompress_to_vec;
 use paxoscope::engine::syntax::{Caption, Scenario};
 use paxoscope::lesson::{LessonProgress, built_in_lessons};
 use paxoscope::tui::app::{BINDINGS, KeyScope};
@@ -609,6 +610,20 @@ fn link_and_address_of_a_custom_lesson_work_in_another_browser() {
     assert!(result.contains("fixture/1, wrong"), "{result}");
     for mut tab in [student.reload(), browser.open(&link)] {
         assert_eq!(tab.response.screen.result.take().as_ref(), Some(&result));
+    }
+}
+
+#[test]
+fn link_and_address_of_a_custom_lesson_hold_nothing_private() {
+    let mut tab = Browser::default().open("");
+    let text = include_str!("private-parts.ron").to_owned();
+    tab.send(Event::OpenFile { name: "week5.ron".to_owned(), text });
+    let first_address = tab.entry().fragment.clone();
+    tab.press("1");
+    for fragment in [first_address, tab.entry().fragment.clone(), tab.share()] {
+        let deflated = URL_SAFE_NO_PAD.decode(fragment.strip_prefix("#1,").unwrap()).unwrap();
+        let source = String::from_utf8(decompress_to_vec(&deflated).unwrap()).unwrap();
+        assert!(source.contains("Week 5") && !source.contains("PRIVATE"), "{source}");
     }
 }
 

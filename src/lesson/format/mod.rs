@@ -6,6 +6,7 @@
 mod lesson;
 mod markdown;
 mod page;
+mod shared_copy;
 mod strings;
 mod tokens;
 
@@ -21,4 +22,5 @@ pub use page::{
     Page, PageKind, PagePanel, PageStart, QuestionSpec, SlotStripSpec, TaskSpec, TimedPartSpec,
     TimedSpec,
 };
+pub use shared_copy::source_for_students;
 pub(crate) use strings::PlaceInText;

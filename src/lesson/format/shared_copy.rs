@@ -1,0 +1,85 @@
+//! Makes the copy of a lesson's source that goes into a link, which students can take apart.
+
+use super::lesson::Lesson;
+use super::tokens::{Token, tokens};
+
+const NOTES_FIELD: &str = "notes";
+/// The fields that hold the prose of a page, at any depth. The page's title is not among them,
+/// because other pages and saved progress refer to it.
+const PROSE_FIELDS: [&str; 12] = [
+    "say",
+    "press",
+    "after",
+    "ask",
+    "text",
+    "why",
+    "hints",
+    "topic",
+    "defines",
+    "keywords",
+    "phrasings",
+    "related_questions",
+];
+
+/// Returns the source of `lesson` without its comments, and with empty strings in place of the
+/// speaker notes and the prose of hidden pages. That copy shows the same screens as the original.
+/// A hidden page keeps its title and its actions, because later pages can depend on them.
+pub fn source_for_students(lesson: &Lesson) -> String {
+    let mut place = Place::default();
+    let mut copy = String::new();
+    for (token, text) in tokens(lesson.source(), 0) {
+        match token {
+            Token::Comment => continue,
+            Token::String(_) if place.is_private_in(lesson) => {
+                copy += "\"\"";
+                continue;
+            }
+            Token::String(_) => {}
+            Token::Word => place.last_word = text,
+            Token::Other => place.pass_punctuation(text),
+        }
+        copy += text;
+    }
+    copy
+}
+
+/// The place that a scan of a lesson's source has reached.
+#[derive(Default)]
+struct Place<'a> {
+    /// The brackets that are open, outermost first.
+    brackets: Vec<OpenBracket<'a>>,
+    last_word: &'a str,
+}
+
+/// A struct, a list or a map that has begun and not yet ended.
+#[derive(Default)]
+struct OpenBracket<'a> {
+    /// The name of its current field. This is `None` in a list or a tuple.
+    field: Option<&'a str>,
+    /// The index of its current item.
+    index: usize,
+}
+
+impl Place<'_> {
+    fn pass_punctuation(&mut self, mark: &str) {
+        match (mark, self.brackets.last_mut()) {
+            ("(" | "[" | "{", _) => self.brackets.push(OpenBracket::default()),
+            (")" | "]" | "}", _) => _ = self.brackets.pop(),
+            (":", Some(bracket)) => bracket.field = Some(self.last_word),
+            (",", Some(bracket)) => bracket.index += 1,
+            _ => {}
+        }
+    }
+
+    /// Returns `true` if a string at this place is a speaker note, or prose of a hidden page.
+    fn is_private_in(&self, lesson: &Lesson) -> bool {
+        let [OpenBracket { field: Some("pages"), .. }, pages, in_page @ ..] = &self.brackets[..]
+        else {
+            return false;
+        };
+        let is_hidden = lesson.pages.get(pages.index).is_some_and(|page| page.hidden);
+        let field = in_page.iter().rev().find_map(|bracket| bracket.field);
+        field
+            .is_some_and(|field| field == NOTES_FIELD || is_hidden && PROSE_FIELDS.contains(&field))
+    }
+}
