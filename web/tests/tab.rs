@@ -314,6 +314,19 @@ fn new_tab_continues_the_lesson_that_was_open_last() {
 }
 
 #[test]
+fn link_to_an_answer_of_the_faq_leaves_the_home_screen_unchanged() {
+    let returning_student = Browser::default();
+    returning_student.open("#roles/3");
+    for browser in [Browser::default(), returning_student] {
+        let home = browser.open("").grid();
+        let mut tab = browser.open("#faq/60");
+        tab.press("space q");
+        assert_eq!(tab.grid(), home);
+        assert_eq!(browser.open("").grid(), home);
+    }
+}
+
+#[test]
 fn unchanged_run_survives_two_reloads_without_being_copied() {
     let browser = Browser::default();
     let mut tab = browser.open("#sandbox");

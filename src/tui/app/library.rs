@@ -219,10 +219,11 @@ impl ContentLibrary {
     }
 
     /// Returns the lesson or lecture that the user had open last. The built-in slides don't count,
-    /// because the home screen has an item that resumes them.
+    /// because the home screen has an item that resumes them. Nor does the FAQ, which no menu lists.
     pub(super) fn last_opened_lesson(&self) -> Option<&Arc<Lesson>> {
         let ids = self.lesson_progress.iter().map(|progress| &progress.lesson);
-        ids.filter(|id| *id != SLIDES_ID).find_map(|id| self.find_lesson(id))
+        let find_in_menus = |id: &String| self.menu_lessons().find(|lesson| lesson.id == *id);
+        ids.filter(|id| *id != SLIDES_ID).find_map(find_in_menus)
     }
 
     /// Returns the lesson to continue with. This is the lesson that was open last, if it can be
