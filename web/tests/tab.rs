@@ -15,6 +15,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec;
 use paxoscope::engine::syntax::{Caption, Scenario};
+use paxoscope::lesson::format::Lesson;
 use paxoscope::lesson::{LessonProgress, built_in_lessons};
 use paxoscope::tui::app::{BINDINGS, KeyScope};
 use paxoscope_web::{Event, HistoryEntry, HistoryUpdate, Layout, Response, Startup, Tab};
@@ -699,6 +700,24 @@ fn broken_file_leaves_the_open_lesson_and_its_stored_version_alone() {
         assert_eq!(*browser.storage.borrow(), stored);
         tab.press("q 1");
         assert!(tab.text().contains("First task"), "{}", tab.text());
+    }
+}
+
+#[test]
+fn whole_error_of_a_lesson_file_can_be_read_on_every_screen() {
+    let letters = |text: &str| text.replace(|char: char| !char.is_alphanumeric(), "");
+    let mistakes = [("say:", "sentence:"), ("the last page", r"a \neq b"), ("(text:", "(txt:")];
+    for (link, keys) in [("", "esc"), ("", "4"), ("", "?"), ("#sandbox", "esc"), ("#roles", "esc")]
+    {
+        for (old, new) in mistakes {
+            let (name, text) = ("week5.ron".to_owned(), LESSON.replace(old, new));
+            let error = Lesson::parse(&name, &text).unwrap_err().to_string();
+            let mut tab = Browser::default().open(link);
+            tab.press(keys);
+            tab.send(Event::OpenFile { name, text });
+            assert!(letters(&tab.grid()).contains(&letters(&error)), "{error}\n{}", tab.grid());
+            assert!(letters(&tab.on_phone().text()).contains(&letters(&error)), "{error}");
+        }
     }
 }
 

@@ -146,12 +146,15 @@ fn draw_screen(app: &App, area: Rect, buf: &mut Buffer, state: &mut RenderState)
     }
     let clicks = &mut state.clicks;
     let [body, keys] = Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
-    let notice = app.notice();
     match app.overlay() {
         Some(overlay) => {
             let body = body.centered_horizontally(Constraint::Max(MAX_MENU_WIDTH));
             menu::draw_full_screen(app, overlay, body.inner(Margin::new(1, 0)), buf, clicks);
-            status_lines::draw_notice(notice, text::nth_row(body, body.height - 1), buf);
+            let notice = status_lines::notice_rows(app, body.width);
+            let heights = [Constraint::Fill(1), Constraint::Length(notice.len() as u16)];
+            let [_, notice_area] = Layout::vertical(heights).areas(body);
+            Clear.render(notice_area, buf);
+            text::draw_lines(notice, notice_area, buf);
         }
         None => screens::home::draw(app, body, buf, clicks),
     }

@@ -12,7 +12,7 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect, Size};
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Clear, Widget};
+use ratatui::widgets::Widget;
 
 use super::highlight::highlight_notation;
 use super::text::{display_width, draw_lines, nth_row, wrap_with_hanging_indent};
@@ -87,13 +87,11 @@ impl Narration {
     }
 }
 
-/// Draws the notice on a screen that has no narration.
-pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
-    if let Some(notice) = notice {
-        Clear.render(area, buf);
-        Line::styled(truncate(notice, area.width.saturating_sub(2)), BOLD)
-            .render(area.inner(Margin::new(1, 0)), buf);
-    }
+/// Returns the rows of the notice, for a screen that is `width` wide and has no narration.
+pub(super) fn notice_rows(app: &App, width: u16) -> Vec<Line<'static>> {
+    let wrap = |notice| wrap_with_hanging_indent(notice, width.saturating_sub(2), "");
+    let rows = app.notice().into_iter().flat_map(wrap);
+    rows.map(|row| Line::styled(format!(" {row}"), BOLD)).collect()
 }
 
 /// Returns the number of rows allocated to each line.

@@ -16,7 +16,8 @@ use ratatui::widgets::Widget;
 use strum::VariantArray;
 
 use crate::tui::app::{App, ClickTarget, HomeItem, Key};
-use crate::tui::widgets::text::{draw_lines, nth_row};
+use crate::tui::widgets::status_lines::notice_rows;
+use crate::tui::widgets::text::draw_lines;
 use crate::tui::widgets::theme::{BOLD, DIM, SELECTED};
 use crate::tui::widgets::{ClickAreas, cluster};
 
@@ -32,14 +33,9 @@ const SUMMARY_COLUMN: u16 = 18;
 pub(crate) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let area = area.centered(Constraint::Max(MAX_WIDTH), Constraint::Max(MAX_HEIGHT));
     let spacing = u16::from(area.height >= MIN_HEIGHT_FOR_SPACING);
-    let heights = [
-        Constraint::Length(3),
-        Constraint::Length(HomeItem::VARIANTS.len() as u16 * (1 + spacing) + 1 - spacing),
-        Constraint::Length(1 + spacing),
-        Constraint::Fill(1),
-    ];
-    let [title, menu, notice, preview] =
-        Layout::vertical(heights).areas(area.inner(Margin::new(1, 0)));
+    let menu_height = HomeItem::VARIANTS.len() as u16 * (1 + spacing) + 1 - spacing;
+    let heights = [Constraint::Length(3), Constraint::Length(menu_height), Constraint::Fill(1)];
+    let [title, menu, below_menu] = Layout::vertical(heights).areas(area.inner(Margin::new(1, 0)));
     let name = Line::from_iter([
         Span::styled("  Paxoscope ", BOLD),
         Span::styled(env!("CARGO_PKG_VERSION"), DIM),
@@ -55,8 +51,14 @@ pub(crate) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAr
         Line::from(item_summary(app, *item)).render(summary, buf);
         clicks.push((row, item_click_target(*item)));
     }
-    crate::tui::widgets::status_lines::draw_notice(app.notice(), nth_row(notice, 0), buf);
-    cluster::draw(&app.home().preview(), None, preview, buf, &mut Vec::new());
+    let [room_for_notice, preview] =
+        Layout::vertical([Constraint::Length(1 + spacing), Constraint::Fill(1)]).areas(below_menu);
+    let notice = notice_rows(app, below_menu.width);
+    // A long notice, such as the error in a lesson's file, takes the place of the preview.
+    if notice.len() <= room_for_notice.height.into() {
+        cluster::draw(&app.home().preview(), None, preview, buf, &mut Vec::new());
+    }
+    draw_lines(notice, below_menu, buf);
 }
 
 /// Draws one item per line, for a phone.
