@@ -11,6 +11,7 @@
 //! toolbar    [←] [Faults] [Autoplay] [Step] [•••]     "•••" opens `menu`
 //! ```
 
+use paxoscope::lesson::built_in_lessons;
 use paxoscope::lesson::format::web_link_addresses;
 use paxoscope::tui::app::{App, ClickTarget, Guide, Key, Overlay, Session};
 use paxoscope::tui::widgets::screens::phone;
@@ -55,6 +56,8 @@ pub struct Screen {
     pub default_input: Option<String>,
     /// The text that "Copy result" copies, if a lesson's result is on screen.
     pub result: Option<String>,
+    /// Whether "Share" is offered.
+    pub can_share: bool,
 }
 
 /// A clickable rectangle, measured in cells.
@@ -150,8 +153,16 @@ pub(crate) fn render(
             _ => None,
         },
         result: app.session().and_then(Session::guide).and_then(Guide::result_report),
+        can_share: app.session().is_some_and(can_share),
     };
     (screen, targets)
+}
+
+/// Returns `false` on the result of a built-in lesson, because a link can't contain the result. The
+/// link to a custom lesson is the same on all its screens, so its author can share it from any.
+fn can_share(session: &Session) -> bool {
+    let result = session.frame().filter(|frame| frame.shows_student_result());
+    result.is_none_or(|frame| !built_in_lessons().contains(&frame.lesson))
 }
 
 /// Returns the web addresses of the links in the lesson's current text, hint or explanation.

@@ -426,7 +426,7 @@ impl Tab {
             let fragment = link.to_fragment_if_fits(MAX_LESSON_LINK_BYTES).ok_or(
                 "This lesson is too long for a link. Please send your students the file instead.",
             )?;
-            let notice = "Copied a link that contains this lesson.";
+            let notice = "Copied a link that contains this lesson, but no result.";
             self.response.link = Some(SharedLink { fragment, notice });
             return Ok(());
         }
