@@ -294,8 +294,9 @@ impl Tab {
                     self.report(EffectOutcome::RunDeleted(name));
                 }
                 Effect::WriteFile { path: name, contents: text, .. } => {
+                    // Don't name the file, because the browser may give it another name.
                     let notice =
-                        format!("Downloaded {name}. To open it later, use \"Open a file\".");
+                        "Downloaded this run. To open it later, use \"Open a file\".".to_owned();
                     self.report(EffectOutcome::FileWritten { path: name.clone(), notice });
                     self.response.download = Some(Download { name, text });
                 }

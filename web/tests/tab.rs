@@ -513,6 +513,14 @@ fn run_too_long_for_a_link_is_downloaded() {
     assert_eq!(other.step_number(), tab.step_number());
 }
 
+#[test]
+fn notice_of_a_download_does_not_name_the_file() {
+    let mut tab = Browser::default().open("#sandbox");
+    tab.press("space S a / b enter");
+    assert!(tab.response.download.is_some());
+    assert!(tab.text().contains("Downloaded this run.") && !tab.text().contains(".ron"));
+}
+
 /// Opens the fixture lesson with `old` replaced by `new`.
 fn open_edited_lesson(old: &str, new: &str) -> TestTab {
     assert!(LESSON.contains(old), "{old}");
