@@ -394,6 +394,7 @@ impl Tab {
     /// left off, even if that is the page with their result.
     fn open_lesson(&mut self, id: &str, page: Option<usize>) -> EventResult {
         let Some(lesson) = self.app.workspace().library().find_lesson(id).cloned() else {
+            let id = id.escape_debug();
             return Err(format!("There is no lesson `{id}`. Check the link.").into());
         };
         let library = self.app.workspace().library();

@@ -1,7 +1,7 @@
 // Tests files and links as an author uses them, in Chromium. Run it through web/test-browser.sh.
 import assert from "node:assert/strict"
 import { test } from "node:test"
-import { DESKTOP, PHONE, dropLesson, gridText, open, paste, press, tap, waitForText } from "./chromium.mjs"
+import { DESKTOP, PHONE, dropLesson, gridText, open, paste, press, share, tap, waitForText } from "./chromium.mjs"
 import { LESSON } from "./common.mjs"
 
 for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
@@ -23,4 +23,48 @@ test("the result of a built-in lesson offers no link, which a student might hand
   assert(await page.isVisible("#share"))
   await press(page, "End")
   assert(!await page.isVisible("#share"))
+})
+
+const RUN = 'Scenario(format: 1, title: "Café", actions: ["elect L0"])'
+const ACCENTED_LESSON = LESSON.replace("Who is active?", "Café")
+
+async function openBytes(buffer) {
+  const page = await open("")
+  await page.setInputFiles("#file", { name: "mine.ron", mimeType: "text/plain", buffer })
+  return page
+}
+
+test("a lesson or a run with a byte order mark opens like a plain one, also in UTF-16", async () => {
+  for (const text of [ACCENTED_LESSON, RUN]) {
+    const marked = `\ufeff${text.replaceAll("\n", "\r\n")}`
+    const utf16 = () => Buffer.from(marked, "utf16le")
+    const screens = new Set()
+    for (const buffer of [Buffer.from(text), Buffer.from(marked), utf16(), utf16().swap16()]) {
+      const page = await openBytes(buffer)
+      await waitForText(page, "Café")
+      screens.add(await gridText(page))
+    }
+    assert.equal(screens.size, 1)
+  }
+})
+
+test("a file in Windows-1252 is refused with advice, and isn't stored", async () => {
+  for (const text of [ACCENTED_LESSON, RUN]) {
+    const page = await openBytes(Buffer.from(text, "latin1"))
+    await waitForText(page, "Save the file as UTF-8")
+    assert.equal(await page.evaluate(() => localStorage.length), 0)
+  }
+})
+
+test("a UTF-8 file that contains a replacement character opens", async () => {
+  await waitForText(await openBytes(Buffer.from(RUN.replace("é", "\ufffd"))), "Caf\ufffd")
+})
+
+test("a link opens if its comma or its slash is percent-encoded", async () => {
+  const author = await open("")
+  await dropLesson(author, LESSON)
+  const link = await share(author)
+  await waitForText(await open(link.replace(",", "%2C")), "Which one is active?")
+  for (const fragment of ["#slides%2F13", "#slides%2f13"]) await waitForText(await open(fragment), "13 of 39")
+  await waitForText(await open("#100%"), "There is no lesson `100%`")
 })

@@ -483,6 +483,7 @@ fn bad_links_open_the_home_screen_with_an_explanation() {
     for (link, explanation) in [
         ("#fixture/99", "`fixture` has no page 99: expected 1 to 4."),
         ("#nonsense", "There is no lesson `nonsense`."),
+        ("#a\u{1b}b", r"There is no lesson `a\u{1b}b`."),
         ("#1,abc", "This link is damaged."),
     ] {
         let tab = Browser::with_lesson().open(link);
