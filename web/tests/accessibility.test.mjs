@@ -71,7 +71,16 @@ test("a question is announced with its choices, and an answer with its verdict f
 })
 
 test("a result says how to copy it", async () => {
-  assert.match(await answerTo(await listenTo("#introduction"), "End"), /^Your result.*Page 13.*Control-C/)
+  assert.match(await answerTo(await listenTo("#introduction"), "End"), /^Your result.*Page 13.*(Control|Command)-C/)
+})
+
+test("on a Mac, a result says to copy it with Command-C", async () => {
+  const page = await open("#introduction")
+  await page.addInitScript(() => Object.defineProperty(navigator, "platform", { value: "MacIntel" }))
+  await page.reload()
+  await waitForText(page, "1 of")
+  await press(page, "End")
+  await waitForText(page, "Command-C", "#announcement")
 })
 
 test("a key that is refused twice gets two texts that differ", async () => {

@@ -1,7 +1,21 @@
 // Tests how the page uses local storage, in Chromium. Run it through web/test-browser.sh.
 import assert from "node:assert/strict"
 import { test } from "node:test"
-import { DESKTOP, gridText, open, press, site, waitForText } from "./chromium.mjs"
+import { DESKTOP, PHONE, TABLET_LANDSCAPE, gridText, open, press, site, tap, waitForText } from "./chromium.mjs"
+import { runsIn, testReloads } from "./reloads.mjs"
+
+testReloads("Chromium", async () => {
+  const page = await open("")
+  const waitForStart = () => page.locator("#bar").waitFor()
+  return {
+    goTo: fragment => page.goto(site.url + fragment).then(waitForStart),
+    reload: () => page.reload().then(waitForStart),
+    type: text => page.keyboard.type(text),
+    pressEnd: () => press(page, "End"),
+    evaluate: (script, argument) => page.evaluate(script, argument),
+    waitForText: text => waitForText(page, text, "#description"),
+  }
+})
 
 test("a failed save is reported until saving works again", async () => {
   const page = await open("#sandbox")
@@ -16,7 +30,7 @@ test("a failed save is reported until saving works again", async () => {
   assert.doesNotMatch(await gridText(page), /not saved/)
 })
 
-const storedRunKeys = page => page.evaluate(() => Object.keys(localStorage).filter(key => key.includes("/run/")))
+const storedRuns = async page => runsIn(await page.evaluate(() => ({ ...localStorage })))
 
 // Runs in the browser. Fills local storage completely, as another page of the same site might.
 function fillStorage() {
@@ -32,7 +46,7 @@ function fillStorage() {
 test("with full storage, a deleted run stays deleted and makes room for an answer", async () => {
   const page = await open("#sandbox", { ...DESKTOP, reducedMotion: "reduce" })
   await press(page, ">", ">", "c", "A", "2", "q")
-  assert.equal((await storedRunKeys(page)).length, 1)
+  assert.equal((await storedRuns(page)).length, 1)
   await page.evaluate(fillStorage)
   // This run is too long to fit even after the other one is deleted.
   await press(page, "z", ..."> > > > > > > >".split(" "))
@@ -45,7 +59,7 @@ test("with full storage, a deleted run stays deleted and makes room for an answe
   await waitForText(page, "6 of")
   await press(page, "End")
   await waitForText(page, "on the first try")
-  assert.deepEqual(await storedRunKeys(page), [])
+  assert.deepEqual(await storedRuns(page), [])
 })
 
 test("a tab keeps its steps when another tab continues the same run", async () => {
@@ -55,11 +69,75 @@ test("a tab keeps its steps when another tab continues the same run", async () =
   await second.goto(site.url)
   await waitForText(second, "Saved runs")
   await press(second, "2", "c", "A", "1")
-  await first.waitForFunction(() => Object.values(localStorage).join().includes("crash A1"))
+  while (!String(await storedRuns(first)).includes("crash A1")) await first.waitForTimeout(10)
   await press(first, "c", "A", "2")
   for (const [page, text] of [[first, "A2 crashes"], [second, "A1 crashes"]]) {
     await page.reload()
     await waitForText(page, text)
   }
-  assert.equal((await storedRunKeys(first)).length, 2)
+  assert.equal((await storedRuns(first)).length, 2)
 })
+
+// Returns the rows of the open list of saved runs.
+const listedRuns = page => page.locator("#text button").allTextContents()
+
+for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
+  test(`${name}: with full storage, only a run that is stored is called saved`, async () => {
+    const page = await open("#sandbox", { ...device, reducedMotion: "reduce" })
+    await press(page, "c", "A", "0", "z", "c", "A", "1")
+    await page.evaluate(fillStorage)
+    // The first of these new runs is the first write that fails.
+    for (const keys of [["z"], [">", ">", "z"]]) {
+      await press(page, ...keys)
+      const screen = await page.innerText("main")
+      assert.match(screen, /not saved/i)
+      assert.doesNotMatch(screen, /in Saved runs/)
+    }
+    await press(page, "q", "5")
+    const rows = await listedRuns(page)
+    assert.deepEqual([0, 1, 3].map(index => rows[index].includes("not saved")), [true, true, false])
+    await page.reload()
+    await waitForText(page, "Saved runs", "#description")
+    await press(page, "5")
+    assert.deepEqual((await listedRuns(page)).map(row => row.match(/A\d crashes/)[0]), ["A1 crashes", "A0 crashes"])
+  })
+}
+
+test("the runs of all tabs share one limit, which leaves room for answers", async () => {
+  const page = await open("#sandbox", { ...DESKTOP, reducedMotion: "reduce" })
+  const other = await page.context().newPage()
+  await other.goto(site.url)
+  // Mark the entry as compressed, or the page would make room by compressing it.
+  await other.evaluate(() => localStorage.setItem("paxoscope/1/run/large", "deflate,".padEnd(3_000_000, "x")))
+  await other.reload()
+  await waitForText(other, "Saved runs")
+  await page.waitForFunction(() => localStorage.length === 1)
+  await press(page, "c", "A", "1")
+  await waitForText(page, "no room for runs")
+  await page.goto(`${site.url}#roles/6`)
+  await waitForText(page, "6 of")
+  await press(page, "2", "q", "5")
+  await page.waitForFunction(() => localStorage.getItem("paxoscope/1/progress/roles").includes("Picked"))
+  assert.match(await gridText(page), /A1 crashes.*not saved/)
+  assert.equal(await page.evaluate(() => Object.keys(localStorage).filter(key => key.includes("/run/")).length), 1)
+
+  await press(other, "5", "Delete", "y")
+  await waitForText(page, "Everything is saved now.")
+  assert.doesNotMatch(await gridText(page), /not saved/)
+  assert.match(String(await storedRuns(page)), /crash A1/)
+})
+
+for (const [name, device] of Object.entries({ phone: PHONE, tablet: TABLET_LANDSCAPE })) {
+  test(`${name}: the second of two saved runs can be deleted by tapping`, async () => {
+    const page = await open("#sandbox", device)
+    await press(page, "c", "A", "0", "z", "c", "A", "1", "q", "5")
+    assert(await page.isVisible("#toolbar button:text('↓')"))
+    await tap(page, "↓")
+    await tap(page, /^delete/)
+    await waitForText(page, /Delete "A0 crashes/, "#description")
+    await page.tap("#more")
+    await tap(page, /^yes/)
+    const runs = await storedRuns(page)
+    assert.deepEqual(runs.map(([, run]) => run.match(/crash A\d/)[0]), ["crash A1"])
+  })
+}
