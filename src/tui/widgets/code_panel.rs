@@ -20,6 +20,7 @@ use super::highlight::highlight_notation;
 use super::panel::code_tab::{VALUE_SEPARATOR, code_rows, with_no_break_spaces_in_brackets};
 use super::text::{display_width, pad_to_width, wrap_line};
 use super::theme::{BOLD, DIM, HEALTHY, PLAIN};
+use super::voicing_marks::with_stand_ins;
 use crate::engine::narration::pseudocode::{ExecutedLine, LineStatus, OwnerCode};
 
 const BORDER_ROWS: u16 = 2;
@@ -91,7 +92,7 @@ impl Widget for CodePanel {
         self.frame.render(area, buf);
         for ((mut line, has_run), row) in self.rows.into_iter().zip(inner.rows()) {
             line.spans.insert(0, Span::raw(" "));
-            line.render(row, buf);
+            with_stand_ins(line).render(row, buf);
             if has_run {
                 buf.set_string(area.x, row.y, "▌", HEALTHY.not_dim());
             }

@@ -20,6 +20,7 @@ use super::highlight::{highlight_notation, highlight_notation_as_chosen};
 use super::text::{display_width, first_fitting_text};
 use super::theme;
 use super::theme::{BOLD, FAULT, HEALTHY, PLAIN, SELECTED, TITLE_BAR, VIOLATION};
+use super::voicing_marks::with_stand_ins;
 use crate::engine::narration::{SafetyStatus, progress_wordings};
 use crate::engine::protocol::Phase;
 use crate::engine::sim::ProgressVerdict;
@@ -57,7 +58,7 @@ fn draw_violation_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buf
     let room = inner.width.saturating_sub(right.width() as u16 + 1);
     let text = first_fitting_text(scene.safety.wordings(scene.run_view.view), room);
     buf.set_style(area, VIOLATION);
-    Line::from(text).render(inner, buf);
+    with_stand_ins(text).render(inner, buf);
     right.right_aligned().render(inner, buf);
 }
 
@@ -82,7 +83,7 @@ fn draw_free_play_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buf
     {
         right.spans.splice(1..1, highlight_notation_as_chosen(&chosen_headline, PLAIN));
     }
-    Span::styled(title, BOLD).render(inner, buf);
+    with_stand_ins(Span::styled(title, BOLD)).render(inner, buf);
     right.right_aligned().render(inner, buf);
 }
 
@@ -148,7 +149,7 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
     let warnings = take_room(cut_out_of_bar(warning_spans(app, &scene.run_view)));
     let earlier_work = take_room(Line::from(with_leading_gap(heading.earlier_work)));
     let chosen_headline = chosen_headline.and_then(&mut take_room);
-    let lesson = take_room(Line::from(with_leading_gap(&heading.lesson)));
+    let lesson = take_room(with_stand_ins(with_leading_gap(&heading.lesson)));
     let parts = [warnings, chosen_headline, lesson, earlier_work, position];
     let right: Line<'_> = parts.into_iter().flatten().flatten().collect();
     right.right_aligned().render(area, buf);

@@ -14,6 +14,7 @@ use ratatui::text::{Line, Span};
 use super::text::is_wide;
 use super::theme;
 use super::theme::CommandColors;
+use super::voicing_marks::with_stand_ins;
 use crate::engine::protocol::{Ballot, LeaderId};
 use crate::engine::sim::{Envelope, Notation};
 use crate::tui::scene::picture::Rejection;
@@ -72,7 +73,7 @@ pub(super) fn line_with_merged_spans<'a>(
             None => line.push_span(Span::styled(text.to_owned(), style)),
         }
     }
-    line
+    with_stand_ins(line)
 }
 
 fn token_style(token: &str, style: Style, command_style: CommandStyle) -> Style {

@@ -14,6 +14,7 @@ use ratatui::widgets::{Paragraph, Widget};
 
 use super::text::{clipped_column_areas, display_width};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
+use super::voicing_marks::with_stand_ins;
 use super::{ClickAreas, OverlayPlace};
 use crate::tui::app::{
     App, AppCommand, ClickTarget, KeyAvailability, KeyHint, Menu, Move, Overlay, TextInput,
@@ -131,6 +132,6 @@ pub(super) fn draw_input(overlay: &Overlay, input: &TextInput, area: Rect, buf: 
         "" => Span::styled(placeholder, DIM),
         typed => Span::raw(typed),
     };
-    Paragraph::new(text).scroll((0, scroll)).render(field, buf);
+    Paragraph::new(with_stand_ins(text)).scroll((0, scroll)).render(field, buf);
     buf[Position::new(field.x + cursor - scroll, field.y)].set_style(SELECTED);
 }

@@ -23,6 +23,7 @@ use super::markdown::markdown_rows_with_tight_lists;
 use super::status_lines::style_status_text;
 use super::text::{display_width, draw_lines, heading_line, wrap_line};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
+use super::voicing_marks::with_stand_ins;
 use super::{ClickAreas, help, popup};
 use crate::engine::wording::truncate;
 use crate::tui::app::{
@@ -307,7 +308,8 @@ impl GroupedList {
         for (item, row_area) in items.iter().skip(offset).zip(area.rows()) {
             match item {
                 HeadingOrRow::Heading(group) => {
-                    Line::styled(truncate(group, area.width), BOLD).render(row_area, buf);
+                    with_stand_ins(Line::styled(truncate(group, area.width), BOLD))
+                        .render(row_area, buf);
                 }
                 HeadingOrRow::Row(index, row) => {
                     draw_row(row, *index == self.selected, row_area, buf, clicks);
@@ -362,7 +364,7 @@ fn draw_row(
     let (marker, style) = if is_selected { ('▸', SELECTED) } else { (' ', row.style) };
     let value_width = if row.value.is_empty() { 0 } else { display_width(&row.value) + 1 };
     let label = truncate(&row.label, area.width.saturating_sub(value_width + 1));
-    Line::styled(format!("{marker}{label}"), style).render(area, buf);
+    with_stand_ins(Line::styled(format!("{marker}{label}"), style)).render(area, buf);
     Line::from(row.value.as_str()).right_aligned().render(area, buf);
     if row.has_arrows {
         // One cell is hard to click, so each arrow's target includes the cell on either side.

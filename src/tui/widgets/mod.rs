@@ -23,6 +23,7 @@ mod status_lines;
 mod text;
 mod text_panel;
 mod theme;
+mod voicing_marks;
 
 pub use figures::{
     box_drawing_sides_and_weight, chunk_cells_by_style, render_cluster, render_cluster_to_fit,

@@ -13,6 +13,7 @@ use textwrap::{WordSeparator, WordSplitter};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::theme::{BOLD, DIM, PLAIN};
+use super::voicing_marks::with_stand_ins;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::Notation;
 use crate::engine::wording::{first_that_fits, truncate};
@@ -97,7 +98,7 @@ pub(super) fn wrap_line(line: &Line<'_>, width: u16) -> Vec<Line<'static>> {
         let spans = runs
             .into_iter()
             .map(|(style, chars)| Span::styled(chars.collect::<String>(), style.unwrap_or(PLAIN)));
-        rows.push(spans.collect());
+        rows.push(with_stand_ins(spans.collect::<Line<'_>>()));
     }
     rows
 }
@@ -141,7 +142,7 @@ pub(super) fn draw_lines<'a>(
     area: Rect,
     buf: &mut Buffer,
 ) {
-    Text::from_iter(lines).render(area, buf);
+    lines.into_iter().map(with_stand_ins).collect::<Text<'_>>().render(area, buf);
 }
 
 /// Returns a buffer of `size`, with its corner at the origin.

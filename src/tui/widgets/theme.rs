@@ -11,6 +11,7 @@ use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier, Style};
 use ratatui::widgets::{Block, BorderType};
 
+use super::voicing_marks;
 use crate::engine::protocol::{CommandId, LeaderId};
 use crate::engine::sim::Notation;
 use crate::engine::syntax::is_unprintable;
@@ -226,6 +227,7 @@ impl DisplayOptions {
             }
         }
         for cell in &mut buf.content {
+            voicing_marks::restore_in_cell(cell);
             // Remove the invisible characters around command names. Any other unprintable
             // character, such as a bidirectional override in a file name, becomes `?`.
             if cell.symbol().contains(is_unprintable) {

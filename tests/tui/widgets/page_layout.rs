@@ -3,6 +3,7 @@
 
 use paxoscope::engine::protocol::{AcceptorId, LeaderId, ProcessId};
 use paxoscope::lesson::FrameKind;
+use paxoscope::lesson::format::Lesson;
 use paxoscope::tui::scene::picture::Prominence;
 use ratatui::layout::Rect;
 
@@ -187,4 +188,31 @@ fn marks_of_the_proof_push_no_ballot_out_of_the_side_panel() {
     tui.resize(120, 36).enter("j", "10").shows("overlap");
     tui.press("c L 0 > >").shows("m 0.1 A").shows("0.0 B");
     tui.resize(120, 24).does_not_show("overlap").shows("0.1 A").shows("0.0 B");
+}
+
+/// A voicing mark takes one column, so the screen must look the same as with a letter in its place.
+#[test]
+fn voicing_marks_of_halfwidth_katakana_take_one_column_each() {
+    let words = (1..=16).map(|number| format!("ﾃﾞｰﾀ{number:02} ")).collect::<String>();
+    let source = format!(
+        r#"Lesson(format: 1, id: "test", title: "ﾊﾞｸｿｽ", about: "ﾃﾞｰﾀ.",
+            setup: ["propose L0 1 ﾊﾞｸﾞ; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1"],
+            pages: [
+                Page(title: "ﾘｰﾀﾞｰ L0", say: "{words} **ﾊﾞｸﾞ** L0 {sentence}"),
+                Page(title: "{sentence}", kind: Question(ask: "ﾊﾞｸﾞ?",
+                    right: (text: "ﾊﾞｸﾞ 1", why: "{words}"), wrong: [(text: "ﾃﾞｰﾀ", why: "ﾀﾞﾒ.")])),
+            ])"#,
+        sentence = "ﾀﾞｲｶﾞｸ".repeat(15),
+    );
+    let mut tuis = [source.clone(), source.replace('ﾞ', "ｯ")]
+        .map(|source| Tui::lesson(&Lesson::parse("test.ron", &source).unwrap().into()));
+    let keys = "esc, j, esc space, 1, 2, c A 2, space, tab, tab, tab, tab, tab, tab, esc v";
+    for keys in keys.split(',') {
+        for (width, height) in [(80, 24), (130, 40)] {
+            let [marked, plain] = tuis.each_mut().map(|tui| tui.resize(width, height).text());
+            assert!(marked.replace('ﾞ', "ｯ") == plain, "before {keys}:\n{marked}\n{plain}");
+        }
+        assert!(!tuis[0].description().contains('\u{fdd0}'));
+        tuis.iter_mut().for_each(|tui| _ = tui.press(keys));
+    }
 }

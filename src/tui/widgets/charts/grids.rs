@@ -41,6 +41,7 @@ use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{display_width, draw_lines, heading_line, pad_to_width};
 use crate::tui::widgets::theme;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN, VIOLATION};
+use crate::tui::widgets::voicing_marks::with_stand_ins;
 
 pub(super) const LOG_LABEL_WIDTH: u16 = 7;
 /// The width of the log grid in [`draw_log_below_divider`]. It is enough for five slots, and leaves
@@ -195,7 +196,7 @@ pub(super) fn log_row(
     let mut line = Line::from(label);
     pad_to_width(&mut line, LOG_LABEL_WIDTH);
     line.extend(cells.flat_map(|cell| centered_cell(&cell.content, cell_width, cell.style)));
-    line
+    with_stand_ins(line)
 }
 
 /// Returns a grid cell of `width` columns, the last of which is a gap.

@@ -102,7 +102,7 @@ pub(super) use table::{TableBorder, draw_tables, tables_height};
 
 use super::ClickAreas;
 use super::highlight::highlight_notation;
-use super::text::{display_width, first_fitting_text, format_seconds, heading_line};
+use super::text::{display_width, draw_lines, first_fitting_text, format_seconds, heading_line};
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, NEUTRAL_FILL, PLAIN, SUCCESS_FILL, rounded_block};
 use crate::engine::narration::ProcessGroup;
 use crate::engine::protocol::{OpResult, QuorumTally};
@@ -212,7 +212,7 @@ fn draw_client(
     line.extend(highlight_notation(&text, PLAIN));
     let room = inner.width.saturating_sub(line.width() as u16);
     line.push_span(Span::styled(truncate(&status.content, room), status.style));
-    line.render(inner, buf);
+    draw_lines([line], inner, buf);
     if !client.is_up {
         fill_as_crashed(area, buf);
     }

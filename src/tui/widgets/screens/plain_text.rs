@@ -22,6 +22,7 @@ use crate::tui::widgets::panel::costs_tab::cost_table_lines;
 use crate::tui::widgets::panel::state_tab::{process_state_lines, violated_invariants};
 use crate::tui::widgets::panel::tab_lines;
 use crate::tui::widgets::text::role_name;
+use crate::tui::widgets::voicing_marks::restored_text;
 use crate::tui::widgets::{help, menu};
 
 /// The size for which a panel is laid out. Its height limits how many steps are listed.
@@ -157,7 +158,8 @@ fn describe_invariants(violated: &[Invariant]) -> String {
 
 /// Joins `lines` into one passage, without the horizontal rules (`───`) that follow headings.
 fn to_passage(lines: &[Line<'_>]) -> String {
-    lines.iter().map(|line| line.to_string().trim_end_matches(['─', ' ']).to_owned()).join("\n")
+    let text_of = |line: &Line<'_>| restored_text(line).trim_end_matches(['─', ' ']).to_owned();
+    lines.iter().map(text_of).join("\n")
 }
 
 /// Names the processes of the diagram, and then describes the messages that are delivered or

@@ -31,6 +31,7 @@ use crate::tui::scene::{RunView, displayed_messages};
 use crate::tui::widgets::highlight::highlight_notation;
 use crate::tui::widgets::text::{draw_lines, role_name};
 use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN, leader_fill};
+use crate::tui::widgets::voicing_marks::with_stand_ins;
 
 /// The minimum height at which the labels go above the arrows. This height is enough for all the
 /// steps that decide one command. On a shorter screen, the diagram would begin with labels above
@@ -436,7 +437,7 @@ impl<'a> LabeledDiagram<'a> {
             let (x, y) = (self.body.x + column, self.body.y + row);
             let area = Rect::new(x, y, label.width() as u16, 1).intersection(self.body);
             buf.set_style(area, Style::reset());
-            label.render(area, buf);
+            with_stand_ins(label.clone()).render(area, buf);
         }
         if self.fits_brackets_and_roles() {
             for bracket in &self.brackets {
