@@ -1,10 +1,13 @@
 //! The text that a screen reader gets: the *description* of the whole screen, and the
 //! *announcement* of what a key has changed.
 
-use paxoscope::engine::sim::Invariant;
+use itertools::Itertools;
+use paxoscope::engine::protocol::ProcessId;
+use paxoscope::engine::sim::{Action, ActionKind, Invariant};
 use paxoscope::tui::scene::MainContent;
 use paxoscope::tui::widgets::screens::description::Announcer;
 
+use crate::common::random_run::Schedule;
 use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{
     QUESTION_PAGE, for_each_sampled_lesson_frame, play_at_random, sample_page, sandbox,
@@ -166,4 +169,32 @@ fn moving_a_selection_announces_its_row_and_not_the_others() {
 #[test]
 fn refusal_is_announced_each_time() {
     assert!(announcement_of(sandbox().press("h"), "h").starts_with("No link is cut."));
+}
+
+#[test]
+fn diagram_names_exactly_the_deliveries_of_a_random_run() {
+    for seed in seeds(10) {
+        let mut run = sandbox().run_tree().clone();
+        run.apply_line("put k v; deliver C0>R0; deliver C0>R1; deliver R0>L0; deliver R1>L1")
+            .unwrap();
+        let mut schedule = Schedule::new(seed, [ActionKind::Duplicate]);
+        for _ in 0..12 {
+            run.apply(schedule.next(run.world()).unwrap()).unwrap();
+        }
+        let description = Tui::run(&run).press("tab tab").description();
+        let sentences = description.lines().filter_map(|line| line.strip_prefix("Delivered, "));
+        let named = sentences.flat_map(|sentence| {
+            let (from, to) = sentence.split_once(':').unwrap().0.split_once(" to ").unwrap();
+            let [from, to] = [from, to].map(|names| {
+                names.split([' ', ',']).filter_map(|name| name.parse::<ProcessId>().ok())
+            });
+            from.cartesian_product(to)
+        });
+        let actions = run.actions().into_iter();
+        let deliveries = actions.filter_map(|action| match action {
+            Action::Deliver(envelope) => Some((envelope.from, envelope.to)),
+            _ => None,
+        });
+        assert_eq!(named.collect_vec(), deliveries.collect_vec(), "{description}");
+    }
 }

@@ -173,8 +173,17 @@ fn sequence_diagram_as_sentences(run_view: &RunView<'_>, first_step: u32) -> Vec
 
     let steps =
         (first_step..=run.step_number()).filter_map(|number| run.get_or_replay().step_at(number));
-    let arrows = steps.filter_map(|step| SpokenArrow::of(run_view, step)).collect_vec();
-    for group in arrows.chunk_by(SpokenArrow::shares_sentence_with) {
+    let arrows = steps.filter_map(|step| SpokenArrow::of(run_view, step));
+    let mut groups: Vec<Vec<SpokenArrow<'_>>> = Vec::new();
+    for arrow in arrows {
+        match groups.last_mut() {
+            Some(group) if group.iter().all(|other| other.shares_sentence_with(&arrow)) => {
+                group.push(arrow);
+            }
+            Some(_) | None => groups.push(vec![arrow]),
+        }
+    }
+    for group in groups {
         let SpokenArrow { envelope, is_dropped, remark } = &group[0];
         // Say "Dropped", because the description of the picture already says "Lost". An
         // announcement lists only what is new, so equal sentences would hide each other.
@@ -215,16 +224,18 @@ impl<'a> SpokenArrow<'a> {
         Some(Self { envelope, is_dropped, remark })
     }
 
-    /// Returns `true` if both arrows deliver equal messages and have the same remark. Such messages
-    /// travel at the same time. Examples are a broadcast and the identical replies to it.
+    /// Returns `true` if both arrows deliver equal messages with the same remark, and share either
+    /// their sender or their receiver. Examples are a broadcast and the identical replies to it.
+    /// Without a shared end, "R0 and R1 to L0 and L1" could name four deliveries for two.
     ///
-    /// A dropped message always gets a sentence of its own. A shared sentence, such as "Dropped,
-    /// R0 and R1 to L0 and L1", could also name messages that arrived.
+    /// A dropped message always gets a sentence of its own.
     fn shares_sentence_with(&self, next: &Self) -> bool {
         if self.is_dropped || next.is_dropped {
             return false;
         }
-        self.envelope.message == next.envelope.message && self.remark == next.remark
+        let (one, other) = (self.envelope, next.envelope);
+        let shares_one_end = (one.from == other.from) != (one.to == other.to);
+        shares_one_end && one.message == other.message && self.remark == next.remark
     }
 }
 
