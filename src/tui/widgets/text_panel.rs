@@ -46,6 +46,9 @@ const TITLE_ROWS: u16 = 4;
 /// The total padding around the text when it is above the cluster. Half of it goes on each side.
 const BLANK_COLUMNS_ABOVE_CLUSTER: u16 = 6;
 const BLANK_ROWS_ABOVE_CLUSTER: u16 = 2;
+/// The last row of a text that doesn't fit.
+const TEXT_IS_TOO_LONG: &str =
+    "The text is too long for this window. Its author should split the page.";
 const EXPLANATION_BAR: &str = "▌";
 const CHOICE_INDENT: u16 = "[1] ".len() as u16;
 /// The minimum height of the choices: one row for a choice, and one for the number of hidden
@@ -216,6 +219,8 @@ pub(super) fn draw_text_only_page(
     // A list is centered as a block, so that its items stay aligned.
     let lines = markdown_rows(&text.markdown, u16::MAX, 0);
     let widest = lines.iter().map(Line::width).max().unwrap_or(0) as u16;
+    // A text that doesn't fit gets the full width, which its last row needs.
+    let widest = if lines.len() > body.height.into() { body.width } else { widest };
     draw_prose(&text.markdown, body.centered_horizontally(Constraint::Length(widest)), 0, buf)
 }
 
@@ -276,7 +281,12 @@ fn draw_choice(choice: &ChoiceRow, area: Rect, buf: &mut Buffer, clicks: &mut Cl
     let number = u8::try_from(choice.number).unwrap_or(u8::MAX);
     let [digit_area, text_area] =
         Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)]).areas(area);
-    draw_rows(wrap_line(&choice_paragraph(choice), text_area.width), text_area, buf);
+    let rows = wrap_line(&choice_paragraph(choice), text_area.width);
+    let is_cut_off = rows.len() > text_area.height.into();
+    draw_lines(rows, text_area, buf);
+    if is_cut_off && let Some(last_row) = text_area.rows().next_back() {
+        Line::from(" …").right_aligned().render(last_row, buf);
+    }
     if choice.is_selected && choice.grade.is_none() {
         Line::from("▸").right_aligned().render(digit_area, buf);
     }
@@ -335,13 +345,14 @@ fn draw_prose(markdown: &str, area: Rect, gap: u16, buf: &mut Buffer) -> bool {
     draw_rows(markdown_rows(markdown, area.width, gap), area, buf)
 }
 
-/// Draws `rows`, ending with `…` if they don't fit.
-fn draw_rows(rows: Vec<Line<'_>>, area: Rect, buf: &mut Buffer) -> bool {
+/// Draws the `rows` of a page's text. If they don't fit, the last row of `area` says so.
+fn draw_rows(mut rows: Vec<Line<'_>>, area: Rect, buf: &mut Buffer) -> bool {
     let is_cut_off = rows.len() > area.height.into();
-    draw_lines(rows, area, buf);
-    if is_cut_off && let Some(last_row) = area.rows().next_back() {
-        Line::from(" …").right_aligned().render(last_row, buf);
+    if is_cut_off {
+        rows.truncate(area.height.saturating_sub(1).into());
+        rows.push(Line::styled(TEXT_IS_TOO_LONG, FAULT));
     }
+    draw_lines(rows, area, buf);
     !is_cut_off
 }
 

@@ -7,7 +7,8 @@ use paxoscope::engine::protocol::ProcessId;
 use crate::common::screen::Tui;
 use crate::tui::fixtures::{DrawnScreen, for_each_sampled_lesson_frame, page, sandbox};
 
-const CUT_OFF_TEXT: &str = " …\n";
+const CUT_OFF_TEXT: &str =
+    "The text is too long for this window. Its author should split the page.";
 const HIDDEN_CHOICES: &str = "more (arrows)";
 
 /// What a lesson's frame shows, regardless of where on the screen.
@@ -68,6 +69,10 @@ fn every_frame_shows_at_22_and_23_rows_what_it_shows_at_24() {
 fn text_and_choices_that_do_not_fit_are_marked() {
     let long = "word ".repeat(400);
     Tui::pages(&format!(r#"Page(title: "T", say: "{long}")"#)).shows(CUT_OFF_TEXT);
+    let list = "- item\\n".repeat(30);
+    for show in ["", "statement: true", "shows: []"] {
+        Tui::pages(&format!(r#"Page(title: "T", say: "{list}", {show})"#)).shows(CUT_OFF_TEXT);
+    }
     let question = format!(
         r#"Page(title: "T", kind: Question(ask: "Which?",
             right: (text: "A {long}", why: "Yes."), wrong: [(text: "B {long}", why: "No.")]))"#
