@@ -531,7 +531,11 @@ impl App {
         }
     }
 
+    /// Passes `question` to the model checker. On the home screen, first opens a sandbox for it.
     fn ask_reach_question(&mut self, question: &str) -> UpdateResult {
+        if self.session().is_none() {
+            self.update(AppCommand::NewSandbox)?;
+        }
         let state = self.workspace.session()?.run().state();
         let search = self.overlays.enter_reach_question(question, state)?;
         search.map_or(Ok(FollowUp::Nothing), |search| self.update(search))

@@ -109,6 +109,7 @@ const fn works_on_home_screen(command: &AppCommand) -> bool {
             | AppCommand::OpenHelp(_)
             | AppCommand::OpenLesson(_)
             | AppCommand::OpenFaqEntry(..)
+            | AppCommand::AskReachQuestion(_)
             | AppCommand::OpenSavedRun(_)
             | AppCommand::ReturnToSavedRuns
             | AppCommand::NewSandbox

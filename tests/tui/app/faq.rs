@@ -499,3 +499,28 @@ fn faq_crashes_the_leader_that_the_slide_shows() {
     tui.press("/").pick("What if the leader crashes now?");
     assert!(!tui.is_up("L0"));
 }
+
+#[test]
+fn exact_title_is_listed_before_a_longer_one() {
+    let mut tui = slide(31, 1);
+    let entries = picker(tui.press("/")).permanent_entries();
+    let questions = entries.iter().filter(|entry| entry.label.ends_with('?'));
+    let titles = questions.map(|entry| entry.label.clone()).collect_vec();
+    assert!(titles.iter().any(|title| title == "What if the leader crashes now?"));
+    for title in titles {
+        tui.app.set_input_text(&title);
+        assert_eq!(listed(&tui)[0], title);
+    }
+}
+
+#[test]
+fn reach_question_on_the_home_screen_is_answered_for_the_default_cluster() {
+    for (votes, answer) in [("A0 (1, x), A1 (2, y)", "Yes"), ("A0 (1, x), A1 (1, y)", "No")] {
+        let mut tui = Tui::home(Vec::new());
+        let verdict = tui.enter("/", &format!("reach {votes}")).verdict_or_error();
+        assert!(verdict.starts_with(answer), "{verdict}");
+    }
+    let mut tui = Tui::home(Vec::new());
+    tui.enter("/", "reach A7 (1, x)").shows(": reach A7 (1, x)");
+    assert!(tui.app.was_last_input_refused());
+}

@@ -149,7 +149,6 @@ impl PickerEntry {
     /// Returns `true` if `query` is the beginning of the label, or equals one of the phrasings.
     /// Direct matches are listed first, even if other entries mention the same words more often.
     fn is_direct_match(&self, query: &str) -> bool {
-        let normalize = |text: &str| text.trim().trim_end_matches('?').to_lowercase();
         let query = normalize(query);
         normalize(&self.label).starts_with(&query)
             || self.phrasings.iter().any(|text| normalize(text) == query)
@@ -433,8 +432,8 @@ impl Picker {
         Some(result)
     }
 
-    /// Returns the indices of the entries to list for `text`: first the direct matches in list
-    /// order, and then the others by relevance.
+    /// Returns the indices of the entries to list for `text`: first the direct matches, and then
+    /// the others by relevance.
     fn matching_entries(&self, text: &str) -> Vec<usize> {
         let matches = rank(&self.documents, &Query::for_filter(text));
         let ranked = matches.iter().map(|found| found.index);
@@ -463,10 +462,13 @@ impl Picker {
     }
 
     /// Returns the indices of the `matches` that
-    /// [match `text` directly](PickerEntry::is_direct_match), in list order.
+    /// [match `text` directly](PickerEntry::is_direct_match), in list order. An entry whose whole
+    /// label is `text` comes first.
     fn direct_matches(&self, matches: &[Match], text: &str) -> Vec<usize> {
         let indices = matches.iter().map(|found| found.index);
-        indices.filter(|&index| self.entries[index].is_direct_match(text)).sorted().collect()
+        let direct = indices.filter(|&index| self.entries[index].is_direct_match(text));
+        let is_exact = |index: usize| normalize(&self.entries[index].label) == normalize(text);
+        direct.sorted_by_cached_key(|&index| (!is_exact(index), index)).collect()
     }
 
     fn apply_filter(&mut self, query: &str) {
@@ -485,4 +487,9 @@ impl Picker {
         self.open_folder = None;
         self.selected = 0;
     }
+}
+
+/// Returns `text` in lowercase, without the spaces around it and without a final question mark.
+fn normalize(text: &str) -> String {
+    text.trim().trim_end_matches('?').to_lowercase()
 }
