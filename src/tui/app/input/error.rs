@@ -74,6 +74,11 @@ pub(crate) enum InputError {
     AtLastRecordedStep,
     #[error("This is the last recorded step. Nothing else will happen unless you act.")]
     RunHasEnded,
+    #[error(
+        "Paused, because this run is nearly full. Make your last changes now, and then press \
+         <kbd>g</kbd> to go on."
+    )]
+    RunIsNearlyFull,
     #[error("There is no step {step}: this branch ends at step {last}.")]
     NoSuchStep { step: u32, last: u32 },
     #[error("{0}")]

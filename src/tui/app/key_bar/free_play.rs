@@ -6,8 +6,9 @@
 //! ```
 
 use crate::engine::sim::{ProgressVerdict, pick_rival};
+use crate::tui::app::handlers::interventions::toggle_duel;
 use crate::tui::app::input::targeted_commands::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
-use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move};
+use crate::tui::app::input::{AppCommand, KeyAvailability, KeyHint, Menu, Move};
 use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::session::free_play::navigation::is_timed_run_stuck_for_good;
 use crate::tui::scene::{Remedy, explain_stall};
@@ -30,11 +31,34 @@ pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
         hints.insert(place, KeyHint::labeled(Move::ClickerNext, "leave"));
     }
     hints.extend(other_hints(play));
+    if play.run().is_full() {
+        for hint in hints.iter_mut().filter(|hint| is_refused_in_full_run(play, &hint.command)) {
+            hint.availability = KeyAvailability::Unavailable;
+        }
+    }
     // If the status line recommends a key, move that key to the front, even ahead of "leave".
     if let Some(command) = recommended_command(play) {
         hints.sort_by_key(|hint| hint.command != command);
     }
     hints
+}
+
+/// Returns `true` if `command` would have to add a step to the run of `play`, which is full. A full
+/// run can still replay its recorded steps.
+fn is_refused_in_full_run(play: &FreePlay, command: &AppCommand) -> bool {
+    match command {
+        AppCommand::Autoplay if play.is_playing() => false,
+        AppCommand::Move(Move::Step | Move::NextMilestone) | AppCommand::Autoplay => {
+            play.clone().take_next_step().is_err()
+        }
+        AppCommand::ToggleDuel => toggle_duel(&mut play.clone()).is_err(),
+        AppCommand::Move(Move::Digit(_))
+        | AppCommand::Heal
+        | AppCommand::Open(Menu::Target(_) | Menu::Faults | Menu::Bugs | Menu::Submit) => {
+            play.run().children_of_current_node().next().is_none()
+        }
+        _ => false,
+    }
 }
 
 /// Returns the app command that continues a finished experiment, if the status line names one.

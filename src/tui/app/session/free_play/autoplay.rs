@@ -13,6 +13,8 @@ pub(super) struct Autoplay {
     is_on: bool,
     /// The time waited, multiplied by the speed: one real second at 2× counts as two.
     waited: Duration,
+    /// Whether autoplay has already paused because the run is nearly full.
+    has_warned_of_size_limit: bool,
 }
 
 impl Autoplay {
@@ -22,6 +24,13 @@ impl Autoplay {
 
     pub(super) const fn pause(&mut self) {
         self.is_on = false;
+    }
+
+    /// Pauses, unless this method has paused before. Returns `true` if it has paused now.
+    pub(super) const fn pause_once_for_size_limit(&mut self) -> bool {
+        let is_first_time = !std::mem::replace(&mut self.has_warned_of_size_limit, true);
+        self.is_on &= !is_first_time;
+        is_first_time
     }
 
     pub(super) const fn toggle(&mut self) {

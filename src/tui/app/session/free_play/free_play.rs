@@ -243,7 +243,7 @@ impl FreePlay {
     }
 
     /// Takes the step that the "Next:" status line announces.
-    pub(super) fn take_next_step(&mut self) -> Result<(), InputError> {
+    pub(crate) fn take_next_step(&mut self) -> Result<(), InputError> {
         match self.next_action().cloned() {
             Some(action) => self.take_step(&action),
             None => Err(InputError::NoNextAction(self.why_no_next_step())),
@@ -335,7 +335,8 @@ impl FreePlay {
 
     /// Advances autoplay by `elapsed`, and takes the steps that become due. The caller has already
     /// scaled `elapsed` by the speed. Pauses at a step that has a caption or violates an invariant,
-    /// and at the end of a saved run.
+    /// and at the end of a saved run. Also pauses once when the run is nearly full, so that there
+    /// is still room to repair the cluster and watch it recover.
     pub(crate) fn tick(&mut self, elapsed: Duration) -> Result<(), InputError> {
         if !self.is_playing() {
             return Ok(());
@@ -357,6 +358,10 @@ impl FreePlay {
             {
                 self.pause();
                 return result;
+            }
+            let is_filling_up = self.run().is_nearly_full() && self.run().steps_ahead() == 0;
+            if is_filling_up && self.autoplay.pause_once_for_size_limit() {
+                return Err(InputError::RunIsNearlyFull);
             }
             // Taking the step has restarted the wait. Count the leftover time toward the next step.
             self.autoplay.add_time_waited(overdue);
