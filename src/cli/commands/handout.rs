@@ -12,7 +12,7 @@ use itertools::{Itertools, chain};
 
 use crate::cli::error::CliError;
 use crate::cli::{file_io, load};
-use crate::engine::protocol::{OnDuplicateRequest, ProtocolOptions};
+use crate::engine::protocol::ProtocolOptions;
 use crate::engine::sim::{ActionKind, Notation};
 use crate::engine::syntax::did_you_mean;
 use crate::engine::wording::format_count;
@@ -125,11 +125,7 @@ fn without_inherited_answers(lesson: &Lesson) -> Lesson {
 
 fn pseudocode_handout() -> String {
     let introduction = include_str!("../../../assets/handout/pseudocode.md");
-    // A real network loses responses, so a replica must reply to a repeated request.
-    let options = ProtocolOptions {
-        duplicate_request: OnDuplicateRequest::Answer,
-        ..ProtocolOptions::default()
-    };
+    let options = ProtocolOptions::for_lossy_network();
     // Markdown treats lines indented by four spaces as code.
     introduction.to_owned() + &pseudocode_with_lesson_titles(&options, "## ", "    ")
 }

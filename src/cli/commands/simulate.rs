@@ -20,7 +20,7 @@ use crate::cli::error::CliError;
 use crate::cli::file_io::FileKind;
 use crate::cli::flags::ClusterArgs;
 use crate::cli::{file_io, output};
-use crate::engine::protocol::OnDuplicateRequest;
+use crate::engine::protocol::ProtocolOptions;
 use crate::engine::sim::{BackOff, Clock, Measurement, Simulation, TimingSetting, TimingSettings};
 use crate::engine::syntax::{FieldError, FieldPath, Scenario, TimedLine};
 use crate::engine::timeline::{
@@ -166,9 +166,7 @@ impl Args {
             scenario = Scenario::parse(&file.name, &file.text)?;
         } else {
             scenario.cluster = self.cluster.cluster();
-            // Replicas must reply to a repeated request. Otherwise a client whose responses were
-            // all lost would wait forever.
-            scenario.options.duplicate_request = OnDuplicateRequest::Answer;
+            scenario.options = ProtocolOptions::for_lossy_network();
         }
         if let Some(window) = self.window {
             if !scenario.actions.is_empty() && scenario.timetable.is_empty() {

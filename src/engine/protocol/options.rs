@@ -105,6 +105,13 @@ choices! {
 }
 
 impl ProtocolOptions {
+    /// Returns the default options, except that a replica replies to a repeated request. Without
+    /// that reply, a client whose responses were all lost would wait forever.
+    #[cfg(feature = "tui")]
+    pub(crate) fn for_lossy_network() -> Self {
+        Self { duplicate_request: OnDuplicateRequest::Answer, ..Self::default() }
+    }
+
     /// Returns `true` if `bug` is enabled.
     pub fn has_bug(&self, bug: Bug) -> bool {
         self.bugs.contains(&bug)

@@ -14,7 +14,7 @@ use std::time::Duration;
 use super::cycle::CycleDirection;
 use super::input::{AppCommand, InputError, Move};
 use super::library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveFileKey};
-use crate::engine::protocol::{Cluster, OnDuplicateRequest, ProtocolOptions};
+use crate::engine::protocol::{Cluster, ProtocolOptions};
 use crate::engine::sim::{Action, ActionKind, Envelope, Setup, SetupError};
 use crate::engine::syntax::{FieldError, FileError, Scenario, has_ron_extension};
 use crate::engine::timeline::{RunTree, run_from_scenario_until_error, scenario_from_run};
@@ -113,13 +113,7 @@ impl Session {
     ///
     /// Returns a [`SetupError`] if `cluster` lacks a role or is too large.
     pub fn sandbox(cluster: Cluster) -> Result<Self, SetupError> {
-        // Let replicas reply to a repeated request. Otherwise, a client whose responses were lost
-        // would wait forever.
-        let options = ProtocolOptions {
-            duplicate_request: OnDuplicateRequest::Answer,
-            ..ProtocolOptions::default()
-        };
-        let run = RunTree::new(Setup::new(cluster, options))?;
+        let run = RunTree::new(Setup::new(cluster, ProtocolOptions::for_lossy_network()))?;
         Ok(Self::from_run(DEFAULT_RUN_TITLE, run))
     }
 
