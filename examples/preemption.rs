@@ -9,7 +9,7 @@ use paxoscope::engine::protocol::Slot;
 use paxoscope::engine::sim::{Setup, State};
 use paxoscope::engine::syntax::{format_action, parse_actions};
 
-/// Each stage has a heading and its actions, in the language that `paxoscope help formats`
+/// Each stage has a heading and its actions, in the language that `paxoscope formats`
 /// describes.
 const STAGES: [(&str, &str); 5] = [
     ("L0 is elected", "elect L0; phase1 L0 A0 A1 A2"),

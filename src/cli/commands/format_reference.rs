@@ -1,4 +1,4 @@
-//! The text of `paxoscope help formats`. Its lists are generated, so they can't go stale.
+//! The text of `paxoscope formats`. Its lists are generated, so they can't go stale.
 
 use textwrap::{Options, WordSplitter};
 

@@ -11,7 +11,7 @@
 //! - A [`FileError`] has a line and a column. An error that is found after parsing is a
 //!   [`FieldError`], which can be converted to a `FileError`.
 //!
-//! This module works on strings and does no I/O. `paxoscope help formats` describes the syntax.
+//! This module works on strings and does no I/O. `paxoscope formats` describes the syntax.
 
 mod action;
 mod action_script;

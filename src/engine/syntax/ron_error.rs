@@ -116,7 +116,7 @@ pub(super) fn advice_on_predicate_arguments(text: &str, error: &SpannedError) ->
     }
     let name = before.rsplit(|char: char| !char.is_alphanumeric()).next()?;
     let signature = Predicate::SIGNATURES.iter().find(|signature| signature.name == name)?;
-    Some(format!("; the form is `{signature}`, and `paxoscope help formats` lists all predicates"))
+    Some(format!("; the form is `{signature}`, and `paxoscope formats` lists all predicates"))
 }
 
 /// Returns the part of `text` that the parser had read when it failed with `error`.

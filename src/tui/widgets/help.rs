@@ -57,7 +57,7 @@ const COMMAND_LINE_EXAMPLES: &[(&str, &str)] = &[
     ("save next-year", "Name the run, and write it to next-year.ron."),
 ];
 const COMMAND_LINE_FOOTER: &str =
-    "Type these on the command line (:). `paxoscope help formats` has more.";
+    "Type these on the command line (:). `paxoscope formats` has more.";
 
 /// A function that converts the names of keys to the form in which they are drawn.
 type SpellKeys<'a> = &'a dyn Fn(&str) -> String;

@@ -73,7 +73,7 @@ fn wrong_arguments_are_reported_with_the_form_of_the_predicate() {
         ("Sent(p1a, twice)", "`Sent(message, times)`"),
     ] {
         let error = reformat(text);
-        assert!(error.contains(form) && error.contains("paxoscope help formats"), "{error}");
+        assert!(error.contains(form) && error.contains("paxoscope formats"), "{error}");
         assert!(!error.contains("::"), "{error}");
     }
 }
