@@ -1,7 +1,7 @@
 //! Searches for a short way in which the run on screen can break agreement, and plans its steps.
 //!
 //! A *counterexample* is a run that shows the harm of breaking a rule of Paxos. A *stored* one
-//! comes from `assets/counterexamples`, and has captions that were written by hand. A *found* one
+//! comes from `assets/counterexamples`, and its captions are stored in its file. A *found* one
 //! continues the user's own run, and gets its captions from this module:
 //!
 //! ```text
