@@ -16,8 +16,9 @@ use paxoscope::engine::timeline::{RunTree, TimedRun, next_timed_action, suggeste
 use super::stall_diagnosis::{random_fault, random_setup};
 use crate::engine::protocol::run::Run;
 
-/// Returns a run of random length with random faults. One run in three has a clock.
-fn random_run(seed: u64) -> RunTree {
+/// Returns a run of random length with random faults. One run in three has a clock. The run has
+/// `bug`, if that is given.
+fn random_run(seed: u64, bug: Option<Bug>) -> RunTree {
     let mut rng = Rng::new(seed);
     let mut setup = random_setup(&mut rng);
     let (options, acceptors) = (&mut setup.options, u32::from(setup.cluster.acceptors));
@@ -32,6 +33,7 @@ fn random_run(seed: u64) -> RunTree {
         5 => options.bugs.extend(rng.pick(Bug::ALL)),
         _ => {}
     }
+    options.bugs.extend(bug);
     let mut run = RunTree::new(setup).unwrap();
     let back_off = rng.pick(&[BackOff::Fixed, BackOff::Adaptive, BackOff::AtOnce]);
     let timing = TimingSettings { seed, back_off: *back_off.unwrap(), ..TimingSettings::default() };
@@ -107,8 +109,8 @@ fn with_clock(run: &RunTree) -> Simulation {
 
 #[test]
 fn verdict_predicts_whether_a_new_command_is_decided() {
-    let check = |seed| {
-        let run = random_run(seed);
+    let check = |(seed, bug)| {
+        let run = random_run(seed, bug);
         let progress = ProgressVerdict::of(run.state(), run.clock());
         match progress {
             ProgressVerdict::CanDecide if decides_new_command(with_clock(&run), 120) => {
@@ -117,7 +119,7 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
             ProgressVerdict::Stuck(_) if !decides_new_command(with_clock(&run), 20) => "stuck",
             ProgressVerdict::AtRisk(_) | ProgressVerdict::Duel(..) => "open",
             ProgressVerdict::CanDecide | ProgressVerdict::Stuck(_) => {
-                println!("seed {seed}: {progress:?}");
+                println!("seed {seed} with {bug:?}: {progress:?}");
                 "wrong"
             }
         }
@@ -126,8 +128,11 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
     // that only seem idle, a reconfiguration that needs only its last votes, and a reconfiguration
     // that has only been requested.
     let regression_seeds = [39_452, 47_257, 73_066, 424, 42_743, 54_442, 1_001_885];
-    let counts =
-        crate::seeds(crate::scaled_case_count(2_000)).chain(regression_seeds).map(check).counts();
+    let seeds = crate::seeds(crate::scaled_case_count(2_000));
+    let bugs = Bug::ALL.iter().copied().map(Some).cycle();
+    let with_bugs = crate::seeds(crate::scaled_case_count(100 * Bug::ALL.len())).zip(bugs);
+    let cases = seeds.chain(regression_seeds).map(|seed| (seed, None)).chain(with_bugs);
+    let counts = cases.map(check).counts();
     println!("{counts:?}");
     assert_eq!(counts.get("wrong"), None);
     assert!(counts["open"] < counts["stuck"] + counts["can decide"]);
@@ -145,7 +150,7 @@ fn is_reconfiguration_in_phase_2(state: &State) -> bool {
 fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
     let mut repaired = 0;
     for seed in crate::seeds(crate::scaled_case_count(500)).chain([3_111_000_071]) {
-        let mut run = random_run(seed);
+        let mut run = random_run(seed, None);
         run.set_timing(None).unwrap();
         let is_safe = run.state().monitor.ever_violated_invariants().is_empty();
         if !is_safe || !ProgressVerdict::of(run.state(), None).is_stuck() {

@@ -256,6 +256,11 @@ impl<'a> PossibleFutures<'a> {
     /// Returns `true` if `leader` is or may become active, and is connected to a phase 2 quorum.
     fn may_lead(&self, leader: &Leader) -> bool {
         let (world, ballot) = (self.world, leader.ballot_num);
+        // With this bug, a reply that is already in flight can count as a vote for a new command,
+        // even if its sender is down.
+        if world.context().options.has_bug(Bug::StaleP2b) {
+            return true;
+        }
         // With this bug, the repeated replies of a single acceptor add up to a quorum.
         if world.context().options.has_bug(Bug::CountDuplicates) {
             return self.acceptors_heard_by(leader).next().is_some();
