@@ -213,6 +213,12 @@ impl Recording<'_> {
     /// Names a page after its last step.
     fn page_title(last_step: Option<&Step>) -> String {
         match last_step.map(|step| (step, Milestone::of(step))) {
+            // These milestones name the ballot's owner. With a bug, another leader may use it.
+            Some((step, Some(Milestone::Elected(ballot) | Milestone::Preempted(ballot))))
+                if !step.action.actors().contains(&ballot.leader.into()) =>
+            {
+                summarize_step(&ViewOptions::default(), step)
+            }
             Some((_, Some(milestone))) => milestone.describe(&ViewOptions::default()),
             Some((step, None)) => summarize_step(&ViewOptions::default(), step),
             None => "The start".to_owned(),

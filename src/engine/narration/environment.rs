@@ -113,8 +113,7 @@ pub(super) fn describe_option_change(
     description
 }
 
-/// Returns `change` in a few words, such as `Inject bug amnesia` or `Duel starts`. In a duel,
-/// preempted leaders retry at once.
+/// Returns `change` in a few words, such as `Inject bug amnesia` or `Leaders back off`.
 pub(crate) fn summarize_option_change(change: OptionChange) -> String {
     let switches_away_from = |on_preempted| {
         let mut options = ProtocolOptions { on_preempted, ..ProtocolOptions::default() };
@@ -123,10 +122,10 @@ pub(crate) fn summarize_option_change(change: OptionChange) -> String {
     };
     match change {
         OptionChange::SetValue(_) if switches_away_from(OnPreempted::Wait) => {
-            "Duel starts".to_owned()
+            "Retry at once".to_owned()
         }
         OptionChange::SetValue(_) if switches_away_from(OnPreempted::Rescout) => {
-            "Duel ends".to_owned()
+            "Leaders back off".to_owned()
         }
         OptionChange::Bugs(SetChange::Add(bug)) => format!("Inject bug {bug}"),
         OptionChange::Bugs(SetChange::Remove(bug)) => format!("Remove bug {bug}"),
@@ -141,8 +140,9 @@ pub(super) fn describe_restart(
     step: &Step,
     machine: Machine,
 ) -> StepDescription {
-    let outcome = match step.started_election_ballot() {
-        Some(ballot) => format!(". {} starts an election with ballot {ballot}", ballot.leader),
+    let leader = machine.processes().find(|process| matches!(process, ProcessId::Leader(_)));
+    let outcome = match leader.zip(step.started_election_ballot()) {
+        Some((leader, ballot)) => format!(". {leader} starts an election with ballot {ballot}"),
         None => recovered_state_clause(view, step, machine),
     };
     StepDescription {

@@ -13,8 +13,8 @@ use crate::engine::sim::{
 };
 use crate::engine::wording::{format_count, join_with_and, join_with_or};
 
-/// Returns a long and a short description of `progress`: `stuck: 1 of 3 acceptors is up`, and
-/// `stuck`.
+/// Returns a long and a short description of `progress`: `may stall: L0 and L1 compete`, and
+/// `may stall`.
 pub(crate) fn progress_wordings(world: &World, progress: &ProgressVerdict) -> [String; 2] {
     let (verdict, cause) = match progress {
         ProgressVerdict::CanDecide => return ["can decide"; 2].map(String::from),
@@ -25,7 +25,10 @@ pub(crate) fn progress_wordings(world: &World, progress: &ProgressVerdict) -> [S
             ("stalled", summarize_blocker(world, blocker))
         }
         ProgressVerdict::AtRisk(blocker) => ("may stall", summarize_blocker(world, blocker)),
-        ProgressVerdict::Stuck(blocker) => ("stuck", summarize_blocker(world, blocker)),
+        // Say "new commands", because a command that is already under way may still be decided.
+        ProgressVerdict::Stuck(blocker) => {
+            ("new commands stuck", summarize_blocker(world, blocker))
+        }
     };
     [format!("{verdict}: {cause}"), verdict.to_owned()]
 }

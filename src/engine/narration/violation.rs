@@ -77,6 +77,8 @@ impl SafetyStatus {
 }
 
 /// Returns a sentence about `violation`, which occurred in `world`.
+///
+/// The sentence doesn't say who made a proposal. With a bug, that may not be the ballot's owner.
 #[expect(clippy::too_many_lines, reason = "one exhaustive table")]
 pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violation) -> String {
     let name = |command| view.command_name(command);
@@ -140,10 +142,9 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
         }
         Violation::ProposalAgainstChosen { chosen, proposal } => {
             let (chosen, other) = (name(chosen), name(proposal.command));
-            let (slot, leader) = (proposal.slot, proposal.ballot.leader);
+            let slot = proposal.slot;
             format!(
-                "{chosen} is chosen for slot {slot}, \
-                 but {leader} proposes {other} in a higher ballot."
+                "{chosen} is chosen for slot {slot}, but {other} is proposed in a higher ballot."
             )
         }
         Violation::DecidedButNotChosen { slot, command } => {
@@ -200,9 +201,8 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             )
         }
         Violation::UnsafeProposal { lower, higher } => {
-            let (leader, [lower, higher]) =
-                (higher.ballot.leader, [lower, higher].map(pvalue_text));
-            format!("{leader} proposes {higher}, but {lower} is chosen or still can be.")
+            let [lower, higher] = [lower, higher].map(pvalue_text);
+            format!("{higher} is proposed, but {lower} is chosen or still can be.")
         }
         Violation::StaleRead { client, read, ref result, write } => {
             let [read, write] = [read, write].map(name);

@@ -102,9 +102,11 @@ impl WaitForReply {
         if wait.needs_intervention() {
             return Some(wait);
         }
-        if let AwaitedReply::Votes(PValue { ballot, slot, .. }) = wait.awaited {
+        if let AwaitedReply::Votes(PValue { ballot, slot, .. }) = wait.awaited
+            && let ProcessId::Leader(leader) = wait.waiter
+        {
             let earlier_commanders = world
-                .leader_state(ballot.leader)
+                .leader_state(leader)
                 .commanders
                 .keys()
                 .filter(|pvalue| pvalue.ballot == ballot && pvalue.slot < slot);

@@ -32,7 +32,7 @@ const SIZE_LIMIT_ADVICE: &str =
     "This run has reached its size limit. Press <kbd>z</kbd> to start a new run.";
 
 const RETRY_AT_ONCE_NOTE: &str =
-    "Preempted leaders retry at once, as in the pseudocode. <kbd>D</kbd> ends the duel.";
+    "Preempted leaders retry at once, as in the pseudocode. <kbd>D</kbd> turns that off.";
 
 const NEW_BRANCH_NOTE: &str =
     "This starts a new branch. The earlier one is in the jump list (<kbd>j</kbd>).";
@@ -297,15 +297,17 @@ fn explain_skipped_timeout(timeout: SkippedTimeout, remedy: Remedy) -> StallExpl
 /// If a leader doesn't know that it has been replaced, says how to make it find out.
 fn explain_outdated_leader(world: &World) -> Option<StallExplanation> {
     let leader = outdated_leaders(world).next()?.id;
-    let remedy = if !world.context().options.bugs.is_empty() {
-        // Give no advice, because a bug may keep the leader from ever being preempted.
-        None
-    } else if can_be_rejected_after_new_command(world, leader) {
-        Some(Remedy::Submit)
+    let (reason, remedy) = if world.context().options.bugs.is_empty() {
+        let remedy = if can_be_rejected_after_new_command(world, leader) {
+            Some(Remedy::Submit)
+        } else {
+            world.partition().map(|_| Remedy::Heal)
+        };
+        (format!("{leader} thinks it is active until a p2a is rejected."), remedy)
     } else {
-        world.partition().map(|_| Remedy::Heal)
+        // Give no advice, because a bug may keep the leader from ever being preempted.
+        (format!("{leader} has been replaced, but thinks it is active."), None)
     };
-    let reason = format!("{leader} thinks it is active until a p2a is rejected.");
     Some(StallExplanation { subject: Some(leader), ..StallExplanation::new(reason, remedy) })
 }
 
@@ -373,7 +375,7 @@ fn skipped_timeout_note(input: &SceneInput<'_>) -> Option<String> {
         let advice = Remedy::Elect(leader).advice();
         format!("{leader} gets no reply from {rival}, so it would time out. {advice}")
     } else {
-        format!("{leader} would time out and start an election that it can't win while cut off.")
+        format!("{leader} would time out and start an election, but it is cut off.")
     })
 }
 

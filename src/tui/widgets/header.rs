@@ -29,9 +29,10 @@ use crate::tui::app::App;
 use crate::tui::scene::{RunView, Scene, TextPlacement};
 
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
-/// The width reserved for the verdict on progress. It is enough for the short form of any verdict,
-/// such as "stuck" without the reason.
+/// The minimum width that is reserved for the verdict on progress. It is enough for "✓ can decide".
 const MIN_PROGRESS_WIDTH: u16 = 14;
+/// The width that is reserved for "✗ new commands stuck", without the reason.
+const STUCK_WIDTH: u16 = 22;
 /// The minimum width for the title. With fewer columns available, the title is left out.
 const MIN_TITLE_WIDTH: u16 = 7;
 
@@ -96,7 +97,9 @@ pub(super) fn verdict_spans(scene: &Scene<'_>, width: u16) -> Vec<Span<'static>>
         vec![Span::styled(first_fitting_text(padded, width), style)]
     };
     let (safety, progress) = (scene.safety, &scene.progress);
-    let safety_width = width.saturating_sub(MIN_PROGRESS_WIDTH);
+    let is_stuck = progress.as_ref().is_some_and(ProgressVerdict::is_stuck);
+    let safety_width =
+        width.saturating_sub(if is_stuck { STUCK_WIDTH } else { MIN_PROGRESS_WIDTH });
     let mut spans = if safety != SafetyStatus::Holds {
         bad_verdict('✗', VIOLATION, safety.wordings(scene.run_view.view), safety_width)
     } else if scene.run_view.world().context().is_correct_paxos() {

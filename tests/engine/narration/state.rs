@@ -43,7 +43,7 @@ fn safety_status_escalates_to_a_safety_violation() {
     assert_eq!(safety(&run), SafetyStatus::InvariantViolated(Invariant::LeadersKeepChosen));
     assert_eq!(
         violation_text(&run, &default_view(), Invariant::LeadersKeepChosen),
-        "A is chosen for slot 1, but L1 proposes B in a higher ballot."
+        "A is chosen for slot 1, but B is proposed in a higher ballot."
     );
     run.play("deliver L1>A0 p2a; deliver L1>A1 p2a");
     assert_eq!(safety(&run).label(&default_view()), "SAFETY VIOLATION: A and B chosen for slot 1");

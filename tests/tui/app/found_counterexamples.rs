@@ -250,6 +250,16 @@ fn vote_that_a_later_vote_for_the_same_command_has_replaced_is_not_called_forgot
 }
 
 #[test]
+fn vote_that_a_later_vote_for_another_command_has_replaced_is_not_called_forgotten() {
+    let mut tui = sandbox();
+    tui.apply("option state_reduction true; option bugs +hide_accepted");
+    tui.apply("propose L0 1 A; propose L1 1 B; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1");
+    tui.apply("elect L1; phase1 L1 A0 A2; phase2 L1 A0; drop L1>A2 p2a; drop L1>A1 p2a");
+    tui.apply("restart L1; restart L0; propose L0 1 C").press("B").shows(FOUND_NOTICE);
+    tui.press("end").has_caption("A0's promise to L0 left out its vote for A");
+}
+
+#[test]
 fn quorum_that_includes_an_earlier_voter_is_blamed_for_missing_those_that_chose() {
     let mut tui = Tui::sandbox(Cluster { acceptors: 5, ..Cluster::default() });
     tui.press("o down left enter");

@@ -151,3 +151,12 @@ fn options_menu_describes_the_acceptors_that_are_voting_and_the_disk_that_a_bug_
     tui.press("right").shows("A quorum is 3 of 4");
     sandbox_after("option bugs +amnesia").press("o up").shows("lost (bug)");
 }
+
+#[test]
+fn help_does_not_say_that_paxos_needs_a_replica_to_have_a_disk() {
+    let mut tui = sandbox();
+    tui.press("o").press_until("down", 40, |tui| tui.text().contains("a replica's decisions"));
+    for _ in 0..5 {
+        tui.shows("Whether a replica's").does_not_show("In correct Paxos").press("down");
+    }
+}

@@ -56,7 +56,7 @@ fn choosing_a_back_off_ends_the_duel_and_ending_the_duel_turns_a_back_off_on() {
     choose_back_off(&mut tui, "retry at once");
     tui.press("e enter").press_until("space", 60, |tui| tui.text().contains("is preempted"));
     tui.press("space").does_not_show("times out");
-    tui.press("D").shows("The duel is over");
+    tui.press("D").shows("no longer retry at once");
     assert_eq!(tui.run_tree().clock().unwrap().settings().back_off, BackOff::Fixed);
 }
 

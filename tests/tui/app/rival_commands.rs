@@ -112,5 +112,5 @@ fn rival_commands_and_a_new_duel_are_refused_after_a_reconfiguration() {
         tui.press(key).shows("after a reconfiguration");
         assert!(tui.app.was_last_input_refused());
     }
-    tui.apply("option on_preempted rescout").press("D").shows("The duel is over");
+    tui.apply("option on_preempted rescout").press("D").shows("no longer retry at once");
 }

@@ -33,7 +33,7 @@ fn stuck_cluster_names_its_cause_and_the_possible_repairs() {
         ("crash A0; crash A1; crash A2", "no acceptors are up", "restart A0 and A1."),
     ] {
         let mut tui = sandbox_after(&format!("elect L0; deliver all; {faults}"));
-        tui.shows(&format!("✓ safe  ✗ stuck: {cause}"));
+        tui.shows(&format!("✓ safe  ✗ new commands stuck: {cause}"));
         let step = tui.step_number();
         let notice = tui.press("space").app.notice().unwrap().to_owned();
         assert!(notice.ends_with(repair), "{notice}");
@@ -83,7 +83,7 @@ fn plain_output_announces_a_verdict_when_it_changes() {
     let verdicts = output.lines().filter_map(|line| line.strip_prefix("Safety: safe. Progress: "));
     assert_eq!(
         verdicts.collect::<Vec<_>>(),
-        ["can decide.", "stuck: 1 of 3 acceptors is up.", "can decide."]
+        ["can decide.", "new commands stuck: 1 of 3 acceptors is up.", "can decide."]
     );
 }
 
@@ -274,4 +274,46 @@ fn leaders_stop_competing_once_their_timeouts_have_adapted() {
     for _ in 0..60 {
         tui.press("space").does_not_show("may stall");
     }
+}
+
+#[test]
+fn stuck_is_said_only_of_new_commands_because_an_earlier_one_may_still_be_decided() {
+    let mut tui = slide("35");
+    tui.press("c A 1 c A 0").shows("✗ new commands stuck");
+    let is_decided =
+        |tui: &Tui| tui.run_tree().history().decided_commands_in_slot(Slot(1)).count() > 0;
+    assert!(!is_decided(&tui));
+    tui.press_until(">", 5, is_decided).shows("✗ new commands stuck");
+}
+
+#[test]
+fn cluster_is_not_called_stuck_if_a_bug_can_count_an_old_reply_as_a_vote() {
+    let mut tui = sandbox_after(
+        "option bugs +stale_p2b; elect L0; phase1 L0 A0 A1 A2; propose L0 1 old; drop L0>A0; \
+         drop L0>A1; restart L0; elect L0; phase1 L0 A0 A1 A2; deliver L0>A2 p2a; crash A1; \
+         crash A2",
+    );
+    tui.shows("may stall").apply("put k v; deliver C0>R0; deliver R0>L0; deliver all");
+    assert_eq!(tui.run_tree().history().decided_commands_in_slot(Slot(1)).count(), 1);
+}
+
+#[test]
+fn violation_does_not_blame_the_owner_of_a_ballot_for_the_proposal_of_another_leader() {
+    let mut tui = sandbox_after(
+        "option bugs +no_tiebreak; propose L0 1 A; propose L1 1 B; elect L0; phase1 L0 A0 A1; \
+         elect L1; phase1 L1 A1 A2; phase2 L0 A0 A1; phase2 L1 A2; elect L1; phase1 L1 A1 A2",
+    );
+    tui.shows("A is chosen for slot 1, but B is proposed in a higher ballot.");
+    let violations =
+        tui.scene().run_view.describe_violations_of(tui.run_tree().last_step().unwrap());
+    assert_eq!(violations.len(), 2);
+    assert!(!violations.concat().contains("L0"), "{violations:?}");
+}
+
+#[test]
+fn restarted_leader_is_named_even_if_its_ballot_belongs_to_another_leader() {
+    let text = r#"Scenario(format: 1, options: (start: run, bugs: [no_tiebreak]))"#;
+    let mut tui = Tui::home(Vec::new());
+    tui.app.open_file_contents("run.ron", text).unwrap();
+    tui.apply("crash L1; restart L1").shows("L1 restarts. L1 starts an election");
 }

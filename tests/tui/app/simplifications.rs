@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 
 use itertools::iproduct;
 use paxoscope::engine::narration::ViewOptions;
-use paxoscope::engine::protocol::{Bug, Cluster, LeaderId, LocalDelivery, ProcessId};
+use paxoscope::engine::protocol::{
+    Bug, Cluster, LeaderId, LocalDelivery, Message, Phase, ProcessId,
+};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
     Action, ActionKind, CommandSubmissionMode, Machine, Partition, Setup, Simulation, State,
@@ -41,9 +43,20 @@ fn following_the_advice_after_cutting_the_link_on_slide_29_leads_to_a_takeover()
 fn timeout_of_a_cut_off_leader_is_mentioned_but_does_not_hide_a_missed_decision() {
     for (side, ending) in [("L1", "stepping skips its timeout"), ("L1 R1 A2", "R1 missed slot 1")] {
         let mut tui = slide(29, 5);
-        tui.apply(&format!("partition {side}")).shows("that it can't win while cut off.");
+        tui.apply(&format!("partition {side}")).shows("but it is cut off.");
         step_to_end(&mut tui).shows(ending).shows("Press h to heal the network.");
     }
+}
+
+#[test]
+fn cut_off_leader_is_not_said_to_lose_an_election_that_a_bug_lets_it_win() {
+    let mut tui = sandbox_after(
+        "option bugs +stale_p1b; elect L1; deliver L1>A0 p1a; deliver L1>A1 p1a; drop L1>A2 p1a; \
+         restart L1; elect L0 1.0; phase1 L0 A0 A1 A2",
+    );
+    tui.apply("partition L1 > A0 A1 A2 L0");
+    tui.shows("L1 would time out and start an election, but it is cut off.");
+    assert!(tui.apply("elect L1; deliver A0>L1; deliver A1>L1").is_active(1));
 }
 
 #[test]
@@ -221,7 +234,7 @@ fn slow_leader_and_lost_ping_are_explained_with_three_leaders_and_with_colocated
 #[derive(Debug)]
 struct TimeoutClaim {
     leader: LeaderId,
-    can_win: bool,
+    is_cut_off: bool,
 }
 
 /// Returns the claim in the status lines of `run`, if Space would take `next_action`.
@@ -233,7 +246,7 @@ fn timeout_claim(run: &RunTree, next_action: Option<&Action>) -> Option<TimeoutC
         .find(|text| text.contains("would time out") || text.contains("stepping skips"))?;
     let first_name = sentence.split(' ').find_map(|word| word.parse().ok());
     let Some(ProcessId::Leader(leader)) = first_name else { panic!("{sentence}") };
-    Some(TimeoutClaim { leader, can_win: !sentence.contains("cut off") })
+    Some(TimeoutClaim { leader, is_cut_off: sentence.contains("cut off") })
 }
 
 /// Returns `true` if `leader` times out soon after `state` is continued in timed mode.
@@ -252,14 +265,19 @@ fn times_out_in_timed_mode(state: &State, leader: LeaderId) -> bool {
     false
 }
 
-/// Returns `true` if `leader` wins an election with a ballot above all others.
-fn can_win_election(run: &RunTree, leader: LeaderId) -> bool {
-    let mut run = run.clone();
+/// Returns `true` if a quorum of promises reaches `leader` in an election with a ballot above all
+/// others.
+fn gets_quorum_of_promises(run: &RunTree, leader: LeaderId) -> bool {
+    let (start, mut run) = (run.current_node_id(), run.clone());
     run.apply_line(&format!("elect {leader} 500")).unwrap();
     if run.world().deliverable_messages().next().is_some() {
         run.apply_line("deliver all").unwrap();
     }
-    run.world().leader(leader).unwrap().state.active
+    let steps = run.steps_since_node(start).unwrap();
+    let promises = steps.iter().filter_map(|step| step.action.envelope()).filter(|envelope| {
+        matches!(envelope.message, Message::P1b { request, .. } if request.seqnum == 500)
+    });
+    promises.count() >= run.world().current_quorum(Phase::One).size()
 }
 
 fn random_setup(rng: &mut Rng) -> Setup {
@@ -300,18 +318,12 @@ fn leader_that_is_said_to_time_out_does_so_in_timed_mode_after_random_faults() {
                 let actions = run.action_lines_after_step(0).join("; ");
                 let case = format!("seed {seed}: {claim:?} in {setup:?} after {actions}");
                 assert!(times_out_in_timed_mode(run.state(), claim.leader), "{case}");
-                let is_exempt = if claim.can_win {
-                    // A bug may keep a leader from winning even though it can reach a quorum.
-                    !setup.options.bugs.is_empty()
-                } else {
-                    // With this bug, a leader that is cut off can win with an old promise. The
-                    // screen still says that it can't win, which is true of correct Paxos.
-                    setup.options.has_bug(Bug::StaleP1b)
-                };
-                if !is_exempt {
-                    assert_eq!(can_win_election(&run, claim.leader), claim.can_win, "{case}");
-                }
-                *counts.entry((claim.can_win, next_action.is_some())).or_insert(0) += 1;
+                assert_eq!(
+                    !gets_quorum_of_promises(&run, claim.leader),
+                    claim.is_cut_off,
+                    "{case}"
+                );
+                *counts.entry((claim.is_cut_off, next_action.is_some())).or_insert(0) += 1;
             }
             let action = match rng.next_below(30) {
                 0 => random_link_cuts(setup.cluster, rng),

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use paxoscope::engine::protocol::Cluster;
-use paxoscope::engine::sim::{BackOff, Clock};
-use paxoscope::tui::app::{KeyAvailability, Move, PanelTab};
+use paxoscope::engine::sim::{Action, BackOff, Clock, ProgressVerdict, TimingSettings};
+use paxoscope::tui::app::{KeyAvailability, PanelTab};
 
 use crate::common::screen::{Tui, lesson};
 
@@ -240,10 +240,10 @@ fn screen_says_why_there_is_no_progress() {
     play_until_shown(&mut duel, 4, "The leaders keep preempting each other");
 }
 
-/// Returns `true` if the key bar shows `>` as available.
-fn offers_next_milestone(tui: &Tui) -> bool {
+/// Returns `true` if the key bar shows `key` as available.
+fn offers(tui: &Tui, key: &str) -> bool {
     let hints = tui.app.key_hints();
-    let hint = hints.iter().find(|hint| hint.command == Move::NextMilestone.into());
+    let hint = hints.iter().find(|hint| hint.key == key.parse().unwrap());
     hint.unwrap().availability == KeyAvailability::Available
 }
 
@@ -254,10 +254,10 @@ fn milestone_key_is_unavailable_while_the_run_is_stuck() {
     tui.press_until(">", 10, |tui| tui.app.was_last_input_refused());
     // The timers keep firing, so the run still has a next step.
     assert!(tui.scene().next_action.is_some());
-    assert!(!offers_next_milestone(&tui), "{}", tui.text());
+    assert!(!offers(&tui, ">"), "{}", tui.text());
 
     tui.apply("restart L0");
-    assert!(offers_next_milestone(&tui), "{}", tui.text());
+    assert!(offers(&tui, ">"), "{}", tui.text());
     assert!(!tui.press(">").app.was_last_input_refused());
 }
 
@@ -267,7 +267,7 @@ fn milestone_key_is_unavailable_if_the_run_has_no_next_step() {
     tui.press("t").apply("crash L0; crash L1");
     tui.press_until(">", 10, |tui| tui.app.was_last_input_refused());
     assert!(tui.scene().next_action.is_none());
-    assert!(!offers_next_milestone(&tui), "{}", tui.text());
+    assert!(!offers(&tui, ">"), "{}", tui.text());
 }
 
 #[test]
@@ -292,11 +292,11 @@ fn scenario_with_timed_actions_opens_at_its_end_with_its_plot() {
 }
 
 #[test]
-fn plot_names_the_start_and_the_end_of_a_duel() {
+fn plot_names_what_the_duel_key_has_changed() {
     let mut tui = playing_timed_sandbox();
     play_for_seconds(tui.resize(120, 36).press("D"), 2);
-    tui.shows("s: duel starts").does_not_show("on_preempted");
-    tui.press("D").shows("s: duel ends");
+    tui.shows("s: retry at once").does_not_show("on_preempted");
+    tui.press("D").shows("s: leaders back off");
 }
 
 #[test]
@@ -333,6 +333,56 @@ fn rival_commands_are_refused_until_timed_mode_is_off() {
 fn duel_key_ends_the_duel_of_leaders_that_retry_at_once() {
     let mut tui = sandbox();
     select_next_back_off(select_next_back_off(tui.press("t")));
-    tui.press(">").shows("[D] end duel").press("D").shows("The duel is over");
+    tui.press(">").shows("[D] end duel").press("D").shows("no longer retry at once");
     assert_eq!(clock(&tui).settings().back_off, BackOff::default());
+}
+
+#[test]
+fn duel_key_does_not_say_that_the_duel_is_over_because_a_short_timeout_can_prolong_it() {
+    let mut run = sandbox().run_tree().clone();
+    let timeout = Duration::from_millis(100);
+    run.set_timing(Some(TimingSettings { timeout, ..TimingSettings::default() })).unwrap();
+    let mut tui = Tui::run(&run);
+    let is_duel = |tui: &Tui| matches!(tui.scene().progress, Some(ProgressVerdict::Duel(..)));
+    tui.press_until(">", 100, is_duel).press("D D");
+    assert_eq!(tui.app.notice(), Some("Preempted leaders no longer retry at once."));
+    tui.repeat(">", 10).shows("L0 and L1 compete");
+}
+
+/// Returns a timed sandbox in which a duel has just started, and whose run has room for `steps`
+/// more steps before it is four fifths full.
+fn duel_before_size_warning(steps: usize) -> Tui {
+    let mut run = sandbox().run_tree().clone();
+    let restart = Action::Restart("C0".parse().unwrap());
+    (steps..20_000).for_each(|_| run.apply(restart.clone()).unwrap());
+    let mut tui = Tui::run(&run);
+    tui.press("t D");
+    tui
+}
+
+#[test]
+fn autoplay_pauses_once_while_there_is_still_room_to_end_a_duel() {
+    let mut tui = duel_before_size_warning(100);
+    play_for_seconds(tui.press("g"), 5).shows("Paused, because this run is nearly full.");
+    assert_eq!(tui.step_number(), 20_000);
+    assert!(tui.world().replicas()[0].state.log.is_empty());
+
+    play_for_seconds(tui.press("D g"), 5).shows("[g] pause");
+    assert!(!tui.world().replicas()[0].state.log.is_empty());
+}
+
+#[test]
+fn full_run_dims_the_keys_that_it_refuses() {
+    let mut run = duel_before_size_warning(0).run_tree().clone();
+    while !run.is_full() {
+        run.apply(Action::Restart("C0".parse().unwrap())).unwrap();
+    }
+    let mut tui = Tui::run(&run);
+    assert!(!offers(&tui, "g") && !offers(&tui, "c") && offers(&tui, "z"));
+    for (key, is_accepted) in
+        [("D", false), (">", false), ("left", true), ("D", false), (">", true)]
+    {
+        assert_eq!(offers(&tui, key), is_accepted, "{key}");
+        assert_eq!(tui.press(key).app.was_last_input_refused(), !is_accepted, "{key}");
+    }
 }

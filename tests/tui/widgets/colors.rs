@@ -183,8 +183,8 @@ fn cells_of(tui: &Tui, text: &str) -> Vec<Cell> {
 fn only_commands_have_the_color_of_a_command() {
     let mut tui =
         sandbox_after("elect L0; deliver all; put k a; put k b; put k c; put k d; deliver all");
-    tui.press("D").press_until("space", 200, |tui| tui.text().contains("D ends the duel"));
-    assert_eq!(cells_of(&tui, "D ends the duel")[0].fg, Color::Reset);
+    tui.press("D").press_until("space", 200, |tui| tui.text().contains("D turns that off"));
+    assert_eq!(cells_of(&tui, "D turns that off")[0].fg, Color::Reset);
     let tui = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
     let cells = cells_of(&tui, "accepts ⟨0.0, 1, A");
     assert_ne!(cells.last().unwrap().fg, Color::Reset);

@@ -173,7 +173,7 @@ fn header_shortens_a_verdict_instead_of_cutting_it_off() {
         sandbox_after(&format!("{DECIDED}; crash L0; crash L1; option bugs +amnesia; wipe A1"))
             .text();
     let header = text.lines().next().unwrap();
-    assert!(header.ends_with("never decreases\"  ✗ stuck"), "{text}");
+    assert!(header.ends_with("✗ invariant violated  ✗ new commands stuck"), "{text}");
 }
 
 #[test]

@@ -145,12 +145,12 @@ impl<'a> BrokenRun<'a> {
         if self.slot < acceptor.gc_slot {
             return None;
         }
-        // With state reduction, a later vote for the same command may have replaced `vote`.
+        // With state reduction, a later vote for any command may have replaced `vote`.
         let mut held = acceptor.accepted.range(PValue::range_for_slot(self.slot));
-        let remembers_vote = held.any(|held| held.command == command && held.ballot >= vote.ballot);
+        let holds_vote_to_report = held.any(|held| held.ballot >= vote.ballot);
         Some(if !at_promise.history().voters(&vote).contains(voter) {
             format!("{voter} broke its promise to {leader} and voted for {command}")
-        } else if remembers_vote {
+        } else if holds_vote_to_report {
             format!("{voter}'s promise to {leader} left out its vote for {command}")
         } else {
             format!("{voter} forgot its vote for {command}, so {leader} missed it")

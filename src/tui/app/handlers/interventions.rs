@@ -143,5 +143,6 @@ pub(crate) fn toggle_duel(play: &mut FreePlay) -> UpdateResult {
         ));
     }
     options::stop_retrying_at_once(play)?;
-    Ok(FollowUp::notice("The duel is over: the next leader that is preempted stays passive."))
+    // Don't say that the duel is over, because a short timeout can keep the leaders competing.
+    Ok(FollowUp::notice("Preempted leaders no longer retry at once."))
 }

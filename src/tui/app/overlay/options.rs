@@ -398,10 +398,19 @@ fn stable_storage_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
             (true, false) => "lost (bug)",
             (false, _) => "lost",
         };
-        let help = if field == StableField::ReplicaProposals {
-            "Whether a replica's proposals survive a crash. Safety does not require it.".to_owned()
-        } else {
-            format!("In correct Paxos, {}.", field.durability_rule())
+        let rule = field.durability_rule();
+        let help = match field {
+            StableField::AcceptorBallotNum
+            | StableField::AcceptorAccepted
+            | StableField::LeaderBallotNum => format!("In correct Paxos, {rule}."),
+            StableField::ReplicaDecisions
+            | StableField::ReplicaApp
+            | StableField::ReplicaSlotOut
+            | StableField::ReplicaResults => format!(
+                "Whether {rule}. A replica that loses everything can rebuild it while the \
+                 acceptors keep every slot."
+            ),
+            StableField::ReplicaProposals => format!("Whether {rule}. Safety does not require it."),
         };
         OptionRow::new(field.name(), value, help, move |OptionsMenu { draft, .. }, _| {
             draft.protocol.stable = &draft.protocol.stable ^ &[field].into();

@@ -225,7 +225,7 @@ fn describe_body(app: &App, scene: Option<&Scene<'_>>) -> Vec<String> {
 
 /// Returns a line such as "Safety: safe. Progress: can decide.", if the scene shows both verdicts.
 fn describe_verdicts(scene: &Scene<'_>) -> Option<String> {
-    // For example, "stuck: 1 of 3 acceptors is up", and just "stuck".
+    // For example, "may stall: L0 and L1 compete", and just "may stall".
     let [progress, _without_cause] =
         progress_wordings(scene.run_view.world(), scene.progress.as_ref()?);
     let safety = scene.safety.label(scene.run_view.view);
