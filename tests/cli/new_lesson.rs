@@ -187,6 +187,15 @@ fn run_without_captions_gets_a_page_per_milestone() {
 }
 
 #[test]
+fn title_does_not_credit_an_election_to_the_owner_of_a_shared_ballot() {
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("option bugs +no_tiebreak; elect L1; phase1 L1 A0 A1");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
+    let title = lesson.pages.last().unwrap().title.as_str();
+    assert!(title.starts_with("L1 "), "{title}");
+}
+
+#[test]
 fn steps_after_the_last_caption_get_a_page_per_milestone() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.press(">").enter("C", "L0 is in charge.");
