@@ -312,7 +312,7 @@ fn violation_does_not_blame_the_owner_of_a_ballot_for_the_proposal_of_another_le
 
 #[test]
 fn restarted_leader_is_named_even_if_its_ballot_belongs_to_another_leader() {
-    let text = r#"Scenario(format: 1, options: (start: run, bugs: [no_tiebreak]))"#;
+    let text = "Scenario(format: 1, options: (start: run, bugs: [no_tiebreak]))";
     let mut tui = Tui::home(Vec::new());
     tui.app.open_file_contents("run.ron", text).unwrap();
     tui.apply("crash L1; restart L1").shows("L1 restarts. L1 starts an election");

@@ -277,7 +277,9 @@ fn gets_quorum_of_promises(run: &RunTree, leader: LeaderId) -> bool {
     let promises = steps.iter().filter_map(|step| step.action.envelope()).filter(|envelope| {
         matches!(envelope.message, Message::P1b { request, .. } if request.seqnum == 500)
     });
-    promises.count() >= run.world().current_quorum(Phase::One).size()
+    let is_one_enough = run.world().context().options.has_bug(Bug::ScoutQuorum1);
+    let needed = if is_one_enough { 1 } else { run.world().current_quorum(Phase::One).size() };
+    promises.count() >= needed
 }
 
 fn random_setup(rng: &mut Rng) -> Setup {

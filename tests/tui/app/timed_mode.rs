@@ -354,7 +354,9 @@ fn duel_key_does_not_say_that_the_duel_is_over_because_a_short_timeout_can_prolo
 fn duel_before_size_warning(steps: usize) -> Tui {
     let mut run = sandbox().run_tree().clone();
     let restart = Action::Restart("C0".parse().unwrap());
-    (steps..20_000).for_each(|_| run.apply(restart.clone()).unwrap());
+    for _ in steps..20_000 {
+        run.apply(restart.clone()).unwrap();
+    }
     let mut tui = Tui::run(&run);
     tui.press("t D");
     tui

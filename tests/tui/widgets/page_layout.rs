@@ -213,6 +213,8 @@ fn voicing_marks_of_halfwidth_katakana_take_one_column_each() {
             assert!(marked.replace('ﾞ', "ｯ") == plain, "before {keys}:\n{marked}\n{plain}");
         }
         assert!(!tuis[0].description().contains('\u{fdd0}'));
-        tuis.iter_mut().for_each(|tui| _ = tui.press(keys));
+        for tui in &mut tuis {
+            tui.press(keys);
+        }
     }
 }
