@@ -9,6 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use crate::engine::sim::FileBudget;
 use crate::engine::timeline::RunTree;
 use crate::lesson::{
     ExerciseContents, ExerciseWork, ExercisesByTitle, FirstAnswer, Help, LessonFrame,
@@ -64,19 +65,20 @@ impl StudentWork {
         self.set_aside = saved.set_aside;
         self.answers.clone_from(&saved.answers);
         self.help.clone_from(&saved.help);
+        let mut budget = FileBudget::default();
         // Solutions come first, because `set_solution` overwrites the task's attempt.
         for (actions_by_page, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
             for (page, actions) in actions_by_page {
                 let work =
                     SavedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
-                if !self.try_restore(&work) {
+                if !self.try_restore(&work, &mut budget) {
                     // Say nothing about a hidden task, whose steps may well still work.
                     self.newly_outdated_pages.extend(self.task_frame(page).map(|_| page.clone()));
                     self.outdated_attempts.insert(work);
                 }
             }
             for work in &saved.outdated_attempts {
-                if work.is_solution == is_solution && !self.try_restore(work) {
+                if work.is_solution == is_solution && !self.try_restore(work, &mut budget) {
                     self.outdated_attempts.insert(work.clone());
                 }
             }
@@ -88,9 +90,9 @@ impl StudentWork {
     ///
     /// Returns `false` if the task already has work of that kind, or if `work` no longer matches
     /// the task. For example, an edit to the lesson may mean that a saved solution no longer solves
-    /// the task.
-    fn try_restore(&mut self, work: &SavedAttempt) -> bool {
-        let Some((index, run)) = self.replay(&work.page, &work.actions) else {
+    /// the task. Also returns `false` if `work` doesn't fit in the `budget` of the saved progress.
+    fn try_restore(&mut self, work: &SavedAttempt, budget: &mut FileBudget) -> bool {
+        let Some((index, run)) = self.replay(&work.page, &work.actions, budget) else {
             return false;
         };
         match (work.is_solution, self.is_solved(index, &run)) {
@@ -103,11 +105,16 @@ impl StudentWork {
 
     /// Applies the action `lines` to the task on the page titled `page`. Returns the task's frame
     /// and the resulting run.
-    fn replay(&self, page: &str, lines: &[String]) -> Option<(usize, RunTree)> {
+    fn replay(
+        &self,
+        page: &str,
+        lines: &[String],
+        budget: &mut FileBudget,
+    ) -> Option<(usize, RunTree)> {
         let index = self.task_frame(page)?;
         let mut run = self.frames[index].run.clone();
         for line in lines {
-            run.apply_line(line).ok()?;
+            budget.lend_to(&mut run, |run| run.apply_line(line)).ok()?;
         }
         Some((index, run))
     }

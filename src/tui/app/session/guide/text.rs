@@ -10,7 +10,7 @@ use super::guide::{AfterLastFrame, Guide};
 use crate::engine::narration::VoteGrid;
 use crate::engine::wording::format_count;
 use crate::lesson::format::join_markdown;
-use crate::lesson::{FrameKind, LessonFrame};
+use crate::lesson::{FrameKind, LessonFrame, sample_for_layout};
 use crate::tui::scene::{SceneInput, vote_grid};
 
 /// The text of a frame, and the answers to pick from.
@@ -75,11 +75,12 @@ fn result_text(guide: &Guide) -> String {
 
 /// Returns every text panel that this page can show, each with its vote grid, so that the layout
 /// can leave room for the tallest. Answering a question or solving a task then doesn't move the
-/// picture. Hints are left out, and so are frames that lay out the picture differently.
+/// picture. Hints are left out, and so are frames that lay out the picture differently. A long
+/// page is only [sampled](sample_for_layout).
 pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
     let page = &guide.frames()[guide.work().page_frame_range(guide.frame_index())];
     let mut texts = Vec::new();
-    for frame in page.iter().filter(|frame| frame.has_same_boxes_as(guide.frame())) {
+    for frame in sample_for_layout(page).filter(|frame| frame.has_same_boxes_as(guide.frame())) {
         let runs = match frame.kind {
             FrameKind::Task(_) => &frame.runs_for_layout,
             _ => std::slice::from_ref(&frame.run),
