@@ -60,6 +60,8 @@ pub(crate) enum InputError {
     NoMessageInFlight,
     #[error("The messages in flight are hidden here.")]
     MessagesAreHidden,
+    #[error("That line is too long: the limit is {0} bytes. Start over with a shorter one.")]
+    LineTooLong(usize),
     #[error("Expected a name, as in `save next-year`.")]
     ExpectedName,
     #[error("Expected a leader, as in: preempt L0")]

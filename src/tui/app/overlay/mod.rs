@@ -118,6 +118,9 @@ impl Overlay {
         if self.text_input().is_none() && AppCommand::from_key(key) == Some(AppCommand::Quit) {
             return Ok(Some(AppCommand::Cancel));
         }
+        if let (Some(input), Key::Enter) = (self.text_input(), key) {
+            input.check_is_complete()?;
+        }
         match (self, key) {
             (Self::Picker(picker), Key::PageUp | Key::PageDown) if picker.is_paged() => {
                 picker.handle_key(key)
