@@ -41,7 +41,7 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         (
             "deep goal",
             task(&format!("{}Up(_){}", "Not(".repeat(50_000), ")".repeat(50_000))),
-            "recursion limit",
+            "nested too deeply",
         ),
         (
             "huge cluster",

@@ -26,6 +26,10 @@ const CURLY_QUOTATION_MARK_ADVICE: &str = "this quotation mark is curly; start a
 const CURLY_QUOTATION_MARKS: [char; 5] = ['“', '”', '„', '‘', '’'];
 const CLOSING_BRACKETS: [char; 3] = [')', ']', '}'];
 
+/// How deeply any goal can be nested within the recursion limit of the RON parser. Only a goal can
+/// reach that limit in a file that is otherwise valid.
+const MAX_GOAL_LEVELS: usize = 25;
+
 /// Extra help to add to the parse errors of one kind of file, such as a lesson. Each entry is a
 /// pair: the name of a struct, and the text to show for an error in that struct.
 #[derive(Clone, Copy, Default)]
@@ -96,6 +100,13 @@ pub(super) fn describe_error(
         Error::ExpectedMap => expected("entries in braces, as in `{deliver: 8}`"),
         Error::ExpectedBoolean => expected("`true` or `false`"),
         Error::ExpectedInteger => expected("a whole number"),
+        Error::ExceededRecursionLimit => (
+            end,
+            format!(
+                "this value is nested too deeply; use at most {MAX_GOAL_LEVELS} levels of `All`, \
+                 `Any` and `Not` in a goal"
+            ),
+        ),
         other => (end, other.to_string()),
     }
 }

@@ -81,7 +81,7 @@ fn wrong_arguments_are_reported_with_the_form_of_the_predicate() {
 #[test]
 fn nesting_depth_is_limited() {
     let deep = format!("{}Up(_){}", "Not(".repeat(100_000), ")".repeat(100_000));
-    assert!(reformat(&deep).contains("recursion limit"), "{}", reformat(&deep));
+    assert!(reformat(&deep).contains("nested too deeply"), "{}", reformat(&deep));
     let deepest_allowed = format!("{}Up(_){}", "Not(".repeat(39), ")".repeat(39));
     assert_eq!(reformat(&deepest_allowed), deepest_allowed);
     let lists = format!("{}{}", "All([".repeat(20), "])".repeat(20));
