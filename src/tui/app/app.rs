@@ -408,7 +408,7 @@ impl App {
             Slower => return Ok(autoplay::change_speed(workspace.session_mut()?, Previous)),
             Timed => return self.toggle_timed_mode(),
 
-            NewSandbox => workspace.push(Session::default_sandbox()),
+            NewSandbox => return Ok(open::new_sandbox(workspace)),
             NewRun => return open::new_run(workspace),
             Counterexample => return self.open_counterexample(),
             ReplayWithoutBug => open::replay_without_bug(workspace)?,
@@ -605,7 +605,10 @@ impl App {
         Ok(self.handle_input(|app| {
             let reminder = session.free_play().and_then(unsafe_settings_reminder);
             app.close_all_and_open(session);
-            Ok(error.map(|error| error.to_string()).or(reminder).into())
+            // The user may have meant to resume a newer run than this one.
+            let unreadable_runs =
+                app.workspace.library().unreadable_runs_notice().filter(|_| has_exclusive_access);
+            Ok(error.map(|error| error.to_string()).or(reminder).or(unreadable_runs).into())
         }))
     }
 
@@ -632,7 +635,11 @@ impl App {
     }
 
     fn close_all_and_open(&mut self, session: Session) -> FollowUp {
-        let notice = session.opening_notice();
+        let notice = if session.free_play().is_some_and(FreePlay::is_blank) {
+            self.workspace.library().unreadable_runs_notice()
+        } else {
+            session.opening_notice()
+        };
         self.close_sessions(Workspace::close_all);
         if session.opens_with_plot() {
             self.panel.open_tab(PanelTab::Costs);

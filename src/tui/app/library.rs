@@ -13,6 +13,9 @@ use crate::lesson::{LessonProgress, built_in_lessons};
 /// The id of the built-in slides.
 pub(super) const SLIDES_ID: &str = "slides";
 
+/// The start of the title that the list of saved runs shows for a file that can't be read.
+const UNREADABLE_RUN_TITLE: &str = "Unreadable file";
+
 /// A run in the data directory.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SavedRun {
@@ -58,6 +61,11 @@ impl SavedRun {
             is_prepared: experiment.is_some_and(|saved| saved.is_prepared),
             captions: scenario.captions.iter().map(|caption| caption.text.clone()).collect(),
         }
+    }
+
+    /// Returns `true` if this entry is the placeholder for a file that can't be read.
+    fn is_unreadable(&self) -> bool {
+        self.saved_at.is_none() && self.title.starts_with(UNREADABLE_RUN_TITLE)
     }
 
     /// Returns the run's label for a list: its title, followed by a summary of its last step.
@@ -266,6 +274,14 @@ impl ContentLibrary {
             .find(|run| !run.is_experiment && (run.saved_at.is_some() || run.action_count > 0))
     }
 
+    /// Returns a notice if any saved run can't be read. The sandbox can't resume such a run, so the
+    /// user might otherwise think that it is gone.
+    pub(super) fn unreadable_runs_notice(&self) -> Option<String> {
+        let count = self.saved_runs.iter().filter(|run| run.is_unreadable()).count();
+        let runs = format_count(count, "saved run", "saved runs");
+        (count > 0).then(|| format!("{runs} can't be opened. To see why, go to Saved runs."))
+    }
+
     pub(super) fn find_run(&self, file_stem: &str) -> Option<&SavedRun> {
         self.saved_runs.iter().find(|run| run.file_stem == file_stem)
     }
@@ -343,8 +359,10 @@ impl SaveData {
     /// Returns a placeholder that represents the unreadable file `file_stem` in the list of saved
     /// runs.
     fn unreadable_run(file_stem: &str) -> Self {
-        let scenario =
-            Scenario { title: format!("Unreadable file: {file_stem}"), ..Scenario::default() };
+        let scenario = Scenario {
+            title: format!("{UNREADABLE_RUN_TITLE}: {file_stem}"),
+            ..Scenario::default()
+        };
         Self::Run(file_stem.to_owned(), scenario)
     }
 

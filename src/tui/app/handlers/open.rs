@@ -48,6 +48,11 @@ pub(crate) fn faq_entry(
     Ok(FollowUp::notice_if(is_exercise, notice))
 }
 
+pub(crate) fn new_sandbox(workspace: &mut Workspace) -> FollowUp {
+    workspace.push(Session::default_sandbox());
+    workspace.library().unreadable_runs_notice().into()
+}
+
 /// Replaces the run with a new one that has the same settings and starting point. If the run
 /// [is still blank](FreePlay::is_blank), keeps it and tells the user so.
 pub(crate) fn new_run(workspace: &mut Workspace) -> UpdateResult {
