@@ -6,6 +6,7 @@ mod figures;
 mod file_io;
 mod file_kinds;
 mod help;
+mod limits;
 mod log_check;
 #[cfg(unix)]
 mod malicious_input;

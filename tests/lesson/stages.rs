@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use paxoscope::engine::timeline::RunTree;
 use paxoscope::lesson::{lesson_frames, parse_and_validate};
 
 use super::lesson_source;
@@ -42,4 +43,14 @@ fn false_assertion_in_a_stage_is_reported() {
 fn demo_with_a_goal_is_rejected() {
     let error = first_error(&PAGES.replace("stages:", r#"goal: Active("L0"), stages:"#));
     assert!(error.contains("unknown field `goal`"), "{error}");
+}
+
+#[test]
+fn long_page_is_laid_out_from_a_sample_that_includes_its_first_and_last_frames() {
+    let stages = r#"(say: "a", actions: ["wait"]),"#.repeat(100);
+    let pages = format!(r#"pages: [Page(title: "One", kind: Demo(stages: [{stages}]))]"#);
+    let (parsed, _) = parse_and_validate("x.ron", &lesson_source(&pages)).unwrap();
+    let frames = lesson_frames(&Arc::new(parsed)).unwrap();
+    let steps: Vec<_> = frames[0].runs_for_layout.iter().map(RunTree::step_number).collect();
+    assert_eq!((steps.len(), steps[0], steps[31]), (32, 0, 100));
 }
