@@ -41,4 +41,4 @@ pub use size::LessonSize;
 pub use task::Task;
 pub use task_rules::{ActionNotAllowed, check_restarts_only_crashed};
 pub use timed_part::TimedPart;
-pub use validate::{LessonSummary, parse_and_validate, validate_lesson};
+pub use validate::{LessonSummary, parse_and_validate, validate_lesson, validated_frames};

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::sync::Arc;
 
 use crate::cli::error::{CliError, EXIT_INVALID_INPUT};
 use crate::cli::file_io::FileKind;
@@ -14,7 +13,7 @@ use crate::engine::syntax::{FileError, Scenario};
 use crate::engine::timeline::{RunTree, run_from_scenario};
 use crate::engine::wording::format_count;
 use crate::lesson::format::{Lesson, is_lesson_source};
-use crate::lesson::{FrameKind, LessonFrame, built_in_sources, parse_and_validate};
+use crate::lesson::{FrameKind, LessonFrame, built_in_sources, validated_frames};
 use crate::tui::app::{App, ContentLibrary, Key, Session};
 use crate::tui::widgets;
 use crate::tui::widgets::{Overflow, STANDARD_SCREEN_SIZE};
@@ -112,8 +111,8 @@ fn check_file_and_print(name: &str, text: &str) -> Result<bool, CliError> {
 }
 
 fn check_and_summarize_lesson(name: &str, text: &str) -> Result<String, Vec<FileError>> {
-    let (lesson, summary) = parse_and_validate(name, text)?;
-    check_lesson_fits_screen(lesson).map_err(|error| vec![error])?;
+    let (frames, summary) = validated_frames(name, text)?;
+    check_lesson_fits_screen(&frames).map_err(|error| vec![error])?;
     let counts = [
         format_count(summary.pages, "page", "pages"),
         format_count(summary.questions, "question", "questions"),
@@ -123,18 +122,10 @@ fn check_and_summarize_lesson(name: &str, text: &str) -> Result<String, Vec<File
     Ok(counts.join(", "))
 }
 
-/// Fails if any text of `lesson`, including hints and explanations, is cut off at 80x24.
-pub(super) fn check_lesson_fits_screen(lesson: Lesson) -> Result<(), FileError> {
-    let lesson = Arc::new(lesson);
-    let session = Session::lesson(&lesson)?;
-    let pages_and_keys: Vec<_> = session
-        .guide()
-        .into_iter()
-        .flat_map(|guide| guide.frames())
-        .map(|frame| (frame.page, keys_that_reveal_text(frame)))
-        .collect();
-    let mut app = App::showing(session);
-    for (frame_index, (page, keys)) in pages_and_keys.into_iter().enumerate() {
+/// Fails if any text in a lesson's `frames`, including hints and explanations, is cut off at 80x24.
+pub(super) fn check_lesson_fits_screen(frames: &[LessonFrame]) -> Result<(), FileError> {
+    let mut app = App::showing(Session::from_frames(frames.to_vec()));
+    for (frame_index, frame) in frames.iter().enumerate() {
         let check_no_overflow = |app: &App, text_name: &str| {
             let (columns, rows) = STANDARD_SCREEN_SIZE;
             let message = match widgets::lesson_frame_overflow(app, STANDARD_SCREEN_SIZE) {
@@ -152,11 +143,11 @@ pub(super) fn check_lesson_fits_screen(lesson: Lesson) -> Result<(), FileError> 
                      list fewer processes or fields in `shows`, or shorten the text"
                 ),
             };
-            Err(lesson.to_file_error(Lesson::page_field_path(page - 1).error(message)))
+            Err(frame.lesson.to_file_error(Lesson::page_field_path(frame.page - 1).error(message)))
         };
         app.seek(frame_index);
         check_no_overflow(&app, "the text")?;
-        for (key, text_name) in keys {
+        for (key, text_name) in keys_that_reveal_text(frame) {
             // Ignore the app's request to save the lesson progress.
             _ = app.handle_key(Key::Char(key));
             check_no_overflow(&app, &text_name)?;

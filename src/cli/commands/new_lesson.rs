@@ -12,7 +12,7 @@ use crate::cli::output::print_to_stderr;
 use crate::cli::{file_io, load, storage};
 use crate::engine::syntax::FieldPath;
 use crate::lesson::format::Lesson;
-use crate::lesson::{Recording, parse_and_validate};
+use crate::lesson::{Recording, validated_frames};
 use crate::tui::app::{DEFAULT_RUN_TITLE, Session};
 
 /// The name of a lesson that is written to standard output.
@@ -103,9 +103,9 @@ fn lesson_from_run(
         )));
     }
     let source = recording.to_lesson_source();
-    let (lesson, _) =
-        parse_and_validate("the lesson", &source).map_err(|errors| refusal(&errors[0].message))?;
-    if let Err(error) = check_lesson_fits_screen(lesson) {
+    let (frames, _) =
+        validated_frames("the lesson", &source).map_err(|errors| refusal(&errors[0].message))?;
+    if let Err(error) = check_lesson_fits_screen(&frames) {
         print_to_stderr(&format!("warning: {}", error.message));
     }
     Ok(source)

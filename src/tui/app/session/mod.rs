@@ -169,7 +169,12 @@ impl Session {
     ///
     /// Returns a [`FileError`] if any page cannot be run.
     pub fn lesson(lesson: &Arc<Lesson>) -> Result<Self, FileError> {
-        Ok(Guide::new(lesson_frames(lesson)?, AfterLastFrame::Stay).into())
+        Ok(Self::from_frames(lesson_frames(lesson)?))
+    }
+
+    /// Like [`Self::lesson`], for a lesson whose `frames` have been built already.
+    pub fn from_frames(frames: Vec<LessonFrame>) -> Self {
+        Guide::new(frames, AfterLastFrame::Stay).into()
     }
 
     /// Resumes `lesson` where the user left off, or at its start if they are done with it.
