@@ -12,7 +12,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use paxoscope::engine::syntax::Scenario;
-use paxoscope::lesson::format::Lesson;
+use paxoscope::lesson::format::{Lesson, is_lesson_source};
 use paxoscope::tui::app::{ContentLibrary, SaveData, SaveFileKey};
 
 use crate::deflate;
@@ -88,9 +88,14 @@ fn plain_text(entry: &str) -> Cow<'_, str> {
     text.map_or(Cow::Borrowed(entry), Cow::Owned)
 }
 
-/// Returns the key of the entry that holds the source of a custom lesson.
-pub(crate) fn lesson_source_key(lesson: &Lesson) -> String {
-    format!("{LESSON_PREFIX}{}", lesson.id)
+/// Returns the key of the entry for the custom lesson `source`, or `None` if `source` is not a
+/// valid lesson. The key has the id from the source, which the library may have had to change.
+pub(crate) fn lesson_source_key(source: &str) -> Option<String> {
+    if !is_lesson_source(source) {
+        return None;
+    }
+    let lesson = Lesson::parse("", source).ok()?;
+    Some(format!("{LESSON_PREFIX}{}", lesson.id))
 }
 
 /// Returns the runs, progress and lessons in `stored`, skipping progress and lessons that don't

@@ -8,7 +8,7 @@ use std::error::Error;
 use std::time::Duration;
 
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::lesson::format::{Lesson, is_lesson_source, source_for_students};
+use paxoscope::lesson::format::source_for_students;
 use paxoscope::tui::app::{
     App, ClickTarget, ContentLibrary, Effect, EffectOutcome, InputDevice, LaunchSettings, SaveData,
     SaveFileKey, Session,
@@ -293,6 +293,10 @@ impl Tab {
                     self.response.writes.extend(self.storage.delete_run(&name));
                     self.report(EffectOutcome::RunDeleted(name));
                 }
+                Effect::DeleteLesson(lesson) => {
+                    let key = local_storage::lesson_source_key(lesson.source());
+                    self.response.writes.extend(key.map(|key| (key, String::new())));
+                }
                 Effect::WriteFile { path: name, contents: text, .. } => {
                     // Don't name the file, because the browser may give it another name.
                     let notice =
@@ -408,10 +412,7 @@ impl Tab {
     /// list of lessons from now on. If the file has an error, nothing changes.
     fn open_file(&mut self, name: &str, text: &str) -> EventResult {
         let effects = self.app.open_file_contents(name, text)?;
-        if is_lesson_source(text)
-            && let Ok(lesson) = Lesson::parse(name, text)
-        {
-            let key = local_storage::lesson_source_key(&lesson);
+        if let Some(key) = local_storage::lesson_source_key(text) {
             self.response.writes.insert(key, text.to_owned());
         }
         Ok(effects)

@@ -1,7 +1,9 @@
 // Tests files and links as an author uses them, in Chromium. Run it through web/test-browser.sh.
 import assert from "node:assert/strict"
+import { readFileSync } from "node:fs"
 import { test } from "node:test"
-import { DESKTOP, PHONE, dropLesson, gridText, open, paste, press, share, tap, waitForText } from "./chromium.mjs"
+import { inflateRawSync } from "node:zlib"
+import { DESKTOP, LAPTOP, PHONE, dropLesson, gridText, open, paste, press, share, site, tap, waitForText } from "./chromium.mjs"
 import { LESSON } from "./common.mjs"
 
 for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
@@ -17,6 +19,35 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE }))
     await waitForText(await open(await paste(page)), "Which one is active?")
   })
 }
+
+test("a link holds nothing private, and the lesson that it adds can be removed", async () => {
+  const author = await open("")
+  await dropLesson(author, readFileSync(new URL("private-parts.ron", import.meta.url), "utf8"), "must promise?")
+  const link = await share(author)
+  assert.equal(author.url(), link)
+  assert.doesNotMatch(inflateRawSync(Buffer.from(link.split(",")[1], "base64url")).toString(), /PRIVATE/)
+
+  const student = await open(link, PHONE)
+  await press(student, "q", "4")
+  await tap(student, "remove")
+  await tap(student, "Yes, remove it")
+  await student.reload()
+  await tap(student, "Lessons")
+  await waitForText(student, "Main course", "#text")
+  assert.doesNotMatch(await student.innerText("#text"), /Week 5/)
+})
+
+test("a link to an answer of the FAQ leaves the home screen as it was", async () => {
+  const page = await open("#faq/60")
+  await press(page, "q")
+  assert.equal(await gridText(page), await gridText(await open(site.url)))
+})
+
+test("the home screen shows the whole error of a lesson's file", async () => {
+  const page = await open("", LAPTOP)
+  await dropLesson(page, LESSON.replace("the last page", "a \\neq b"), "a backslash")
+  assert.match(await gridText(page), /floor\(n\/2\)/)
+})
 
 test("the result of a built-in lesson offers no link, which a student might hand in", async () => {
   const page = await open("#roles")

@@ -998,6 +998,47 @@ fn added_lesson_is_listed_by_how_it_arrived() {
 }
 
 #[test]
+fn removed_lesson_leaves_the_faq_and_the_storage_but_keeps_its_answers() {
+    // The library gives a lesson another id if a built-in lesson has its id.
+    for id in ["fixture", "roles"] {
+        let text = LESSON.replace("\"fixture\"", &format!("\"{id}\""));
+        let text = text.replace("\"The end\",", "\"Zebras?\", faq: (topic: \"Animals\"),");
+        let open_file = || Event::OpenFile { name: "week5.ron".to_owned(), text: text.clone() };
+        let is_in_faq = |tab: &mut TestTab| {
+            tab.press("esc /");
+            let is_listed = tab.text().contains("Animals");
+            tab.press("esc");
+            is_listed
+        };
+        let browser = Browser::default();
+        let mut tab = browser.open("").on_phone();
+        tab.send(open_file());
+        tab.tap("Only L1.");
+        tab.press("q 4 delete n");
+        assert!(is_in_faq(&mut tab));
+
+        tab.press("4");
+        tab.tap("remove");
+        tab.tap("Yes");
+        assert!(tab.text().contains("Removed \"Test lesson\"."), "{}", tab.text());
+        assert!(!tab.text().contains("From files and links"));
+        assert!(!is_in_faq(&mut tab) && !is_in_faq(&mut tab.reload()));
+
+        let mut tab = tab.reload();
+        tab.send(open_file());
+        tab.press("end");
+        assert!(tab.response.screen.result.unwrap().contains("(answered: Only L1.)"));
+    }
+}
+
+#[test]
+fn built_in_lesson_cannot_be_removed() {
+    let mut tab = Browser::with_lesson().open("");
+    tab.press("4 down delete");
+    assert!(tab.inner.app().was_last_input_refused());
+}
+
+#[test]
 fn phone_does_not_wrap_inside_the_counts_after_a_title() {
     let tab = Browser::default().open("#log-gaps/8").on_phone();
     let title = strip_tags(&tab.response.screen.text[0]).replace('\u{a0}', "~");

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::animation::{Animator, StepAndFrame};
@@ -21,8 +22,8 @@ use super::key_bar::session_key_hints;
 use super::library::{ContentLibrary, SaveData, SaveFileKey};
 use super::notice::Notice;
 use super::overlay::lists::{
-    delete_run_picker, erase_lesson_work_picker, replace_file_picker, saved_run_picker,
-    update_run_statuses,
+    delete_run_picker, erase_lesson_work_picker, remove_lesson_picker, replace_file_picker,
+    saved_run_picker, update_run_statuses,
 };
 use super::overlay::{HelpScreen, Overlay, OverlayHost, Search, SearchResult, menus};
 use super::panel::{PanelFit, PanelSize, PanelState, PanelTab};
@@ -417,6 +418,7 @@ impl App {
             OpenLessonAtStart(lesson) => return open::lesson_at_start(workspace, &lesson),
             OpenFaqEntry(lesson, page) => return open::faq_entry(workspace, &lesson, page),
             EraseLessonWork => workspace.session_mut()?.erase_lesson_work(),
+            RemoveLesson(lesson) => return self.remove_lesson(lesson),
 
             SaveAs { name, may_replace } => {
                 return save_as::request_write(workspace, &name, may_replace);
@@ -428,6 +430,7 @@ impl App {
             OpenHelp(page) => self.overlays.open(HelpScreen::new(page)),
             ChangeFileName(name) => self.overlays.open(menus::file_name_prompt(&name, workspace)?),
             AskToEraseLessonWork => self.overlays.open(erase_lesson_work_picker()),
+            AskToRemoveLesson(lesson) => self.overlays.open(remove_lesson_picker(lesson)),
             AskToDeleteRun(stem) => self.ask_to_delete_run(&stem),
             ReturnToSavedRuns => self.return_to_saved_runs()?,
             AskReachQuestion(question) => return self.ask_reach_question(&question),
@@ -500,6 +503,7 @@ impl App {
             menu,
             &self.workspace,
             self.input_device,
+            self.settings.is_in_browser,
             self.shows_outcome,
             history,
         )?;
@@ -539,6 +543,13 @@ impl App {
         let state = self.workspace.session()?.run().state();
         let search = self.overlays.enter_reach_question(question, state)?;
         search.map_or(Ok(FollowUp::Nothing), |search| self.update(search))
+    }
+
+    fn remove_lesson(&mut self, lesson: Arc<Lesson>) -> UpdateResult {
+        self.workspace.remove_lesson(&lesson.id);
+        self.open_menu(Menu::Lessons)?;
+        self.notify(format!("Removed \"{}\".", lesson.title));
+        Ok(FollowUp::Effect(Effect::DeleteLesson(lesson)))
     }
 
     fn ask_to_delete_run(&mut self, file_stem: &str) {

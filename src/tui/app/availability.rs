@@ -116,6 +116,8 @@ const fn works_on_home_screen(command: &AppCommand) -> bool {
             | AppCommand::OpenLessonAtStart(_)
             | AppCommand::AskToDeleteRun(_)
             | AppCommand::DeleteSavedRun(_)
+            | AppCommand::AskToRemoveLesson(_)
+            | AppCommand::RemoveLesson(_)
             | AppCommand::Cancel
             | AppCommand::Quit
     )

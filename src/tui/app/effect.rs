@@ -2,8 +2,11 @@
 //! terminal or the web page) to perform. A `FollowUp` is what the app itself still has to do after
 //! it has run an app command.
 
+use std::sync::Arc;
+
 use super::input::InputError;
 use super::library::SaveData;
+use crate::lesson::format::Lesson;
 
 /// A side effect for the caller to perform, because it needs the file system or the terminal.
 ///
@@ -20,6 +23,9 @@ pub enum Effect {
     OpenSavedRun(String),
     /// Delete the saved run with this file stem.
     DeleteSavedRun(String),
+    /// Delete the stored copy of this lesson, which the app has removed from its library. This
+    /// happens only in a browser, because in a terminal the user manages the lessons' files.
+    DeleteLesson(Arc<Lesson>),
     /// Write the run to a file that the user has named. An existing file may be replaced only if it
     /// contains a run.
     WriteFile {

@@ -170,6 +170,11 @@ impl ContentLibrary {
         lesson
     }
 
+    /// Removes the custom lesson `id`. The progress in it is kept, in case it is added again.
+    pub(super) fn remove_lesson(&mut self, id: &str) {
+        self.custom_lessons.retain(|lesson| lesson.id != id);
+    }
+
     /// Returns a warning if several lesson files have the id `id`.
     pub fn duplicate_id_warning(&self, id: &str) -> Option<String> {
         let with_id = self.custom_lessons.iter().filter(|lesson| lesson.id == id);

@@ -134,7 +134,7 @@ impl EffectRunner {
                     return vec![Effect::Redraw];
                 }
             }
-            Effect::Redraw | Effect::RepaintAll | Effect::Quit => {}
+            Effect::DeleteLesson(_) | Effect::Redraw | Effect::RepaintAll | Effect::Quit => {}
         }
         Vec::new()
     }

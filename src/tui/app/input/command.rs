@@ -82,6 +82,10 @@ pub enum AppCommand {
     OpenLesson(Arc<Lesson>),
     /// Close the lesson, and open this one.
     NextLesson(Arc<Lesson>),
+    /// Ask whether to remove this custom lesson from the library.
+    AskToRemoveLesson(Arc<Lesson>),
+    /// Remove this custom lesson from the library. The student's progress in it is kept.
+    RemoveLesson(Arc<Lesson>),
     /// Ask whether to erase the student's work in the open lesson.
     AskToEraseLessonWork,
     /// Erase the student's work in the open lesson, and go to its start.

@@ -23,6 +23,7 @@ pub(crate) fn overlay_for(
     menu: Menu,
     workspace: &Workspace,
     input_device: InputDevice,
+    is_in_browser: bool,
     shows_outcome: bool,
     command_history: &[String],
 ) -> Result<Overlay, InputError> {
@@ -35,7 +36,7 @@ pub(crate) fn overlay_for(
         },
         Menu::Faq => faq_overlay(workspace),
         Menu::Jump => jump_picker(session()?, workspace).into(),
-        Menu::Lessons => lesson_picker(workspace.library()).into(),
+        Menu::Lessons => lesson_picker(workspace.library(), is_in_browser).into(),
         Menu::SavedRuns => saved_run_picker(workspace)?.into(),
         Menu::Faults => Overlay::FaultMenu(FaultMenu::new(workspace, &session()?.scene_input())),
         Menu::Bugs => bug_overlay(session()?)?,

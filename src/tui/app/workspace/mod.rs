@@ -67,6 +67,10 @@ impl Workspace {
         self.library.forget_run(file_stem);
     }
 
+    pub(super) fn remove_lesson(&mut self, id: &str) {
+        self.library.remove_lesson(id);
+    }
+
     /// Returns the open sessions. The last one is on screen.
     pub fn sessions(&self) -> &[Session] {
         &self.sessions

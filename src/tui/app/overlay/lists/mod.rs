@@ -13,12 +13,13 @@ use crate::engine::timeline::RunTree;
 use crate::engine::wording::format_count;
 use crate::lesson::format::{Lesson, escape_markdown};
 use crate::lesson::pseudocode_with_lesson_links;
-use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint};
+use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Menu};
 use crate::tui::app::library::{ContentLibrary, SaveFileKey, SavedRun};
 use crate::tui::app::workspace::Workspace;
 
-/// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
-pub(crate) fn lesson_picker(library: &ContentLibrary) -> Picker {
+/// Returns a picker of the lessons, grouped by track, with the suggested lesson selected. If
+/// `can_remove_custom` is set, Delete asks whether to remove a lesson that isn't built in.
+pub(crate) fn lesson_picker(library: &ContentLibrary, can_remove_custom: bool) -> Picker {
     let lessons: Vec<&Arc<Lesson>> =
         library.menu_lessons().filter(|lesson| !Arc::ptr_eq(lesson, library.slides())).collect();
     let suggested = library.suggested_lesson();
@@ -28,7 +29,13 @@ pub(crate) fn lesson_picker(library: &ContentLibrary) -> Picker {
             Some(clash) => ("same id".to_owned(), escape_markdown(&clash)),
             None => (library.lesson_status(lesson), lesson.about.to_string()),
         };
+        let mut shortcuts = Vec::new();
+        if can_remove_custom && library.custom_lessons().contains(lesson) {
+            let ask = AppCommand::AskToRemoveLesson(Arc::clone(lesson));
+            shortcuts.push(KeyHint::shortcut(Key::Delete, "remove", ask));
+        }
         PickerEntry::new(lesson.title.as_str(), AppCommand::OpenLesson(Arc::clone(lesson)))
+            .with_shortcuts(shortcuts)
             .with_group(library.lesson_group(lesson))
             .with_status(status)
             .with_detail(detail)
@@ -133,6 +140,15 @@ pub(crate) fn delete_run_picker(run: &SavedRun) -> Picker {
         &format!("Delete \"{}\"?", run.label()),
         ("No, keep it", AppCommand::ReturnToSavedRuns),
         ("Yes, delete it permanently", delete),
+    )
+}
+
+/// Returns a picker that asks whether to remove `lesson`.
+pub(crate) fn remove_lesson_picker(lesson: Arc<Lesson>) -> Picker {
+    confirmation_picker(
+        &format!("Remove \"{}\"?", lesson.title),
+        ("No, keep it", Menu::Lessons.into()),
+        ("Yes, remove it, but keep my answers", AppCommand::RemoveLesson(lesson)),
     )
 }
 
