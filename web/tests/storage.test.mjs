@@ -44,7 +44,10 @@ function fillStorage() {
 }
 
 test("with full storage, a deleted run stays deleted and makes room for an answer", async () => {
-  const page = await open("#sandbox", { ...DESKTOP, reducedMotion: "reduce" })
+  // Open the lesson first, so that its progress only has to grow by an answer.
+  const page = await open("#roles/6", { ...DESKTOP, reducedMotion: "reduce" })
+  await page.goto(`${site.url}#sandbox`)
+  await waitForText(page, "Sandbox")
   await press(page, ">", ">", "c", "A", "2", "q")
   assert.equal((await storedRuns(page)).length, 1)
   await page.evaluate(fillStorage)
