@@ -164,8 +164,7 @@ fn reword(page: &mut Page, rng: &mut Rng, replaces_all: bool) {
     }
 }
 
-/// Makes one random edit. Returns the origin of a page if the edit has left only its title.
-fn edit(pages: &mut Vec<EditedPage>, others: &[&Page], rng: &mut Rng) -> Option<usize> {
+fn edit_at_random(pages: &mut Vec<EditedPage>, others: &[&Page], rng: &mut Rng) {
     let (first, second) = (rng.next_below(pages.len()), rng.next_below(pages.len()));
     let new_title: LessonText = text(&format!("Title {}", rng.next_u64()));
     match rng.next_below(7) {
@@ -181,12 +180,8 @@ fn edit(pages: &mut Vec<EditedPage>, others: &[&Page], rng: &mut Rng) -> Option<
             [pages[second].page.title, pages[first].page.title] = titles;
         }
         5 if pages.len() > 1 => _ = pages.remove(first),
-        _ => {
-            reword(&mut pages[first].page, rng, true);
-            return pages[first].origin;
-        }
+        _ => reword(&mut pages[first].page, rng, true),
     }
-    None
 }
 
 /// Returns progress in which the work on each page names that page's index. Some pages are skipped.
@@ -231,6 +226,16 @@ fn is_retitled_and_reworded(old: &Page, new: &Page) -> bool {
     old.title != new.title && *old != Page { title: old.title.clone(), ..new.clone() }
 }
 
+/// Returns `true` if [`reword`] has changed every part of the exercise, at once or bit by bit.
+fn is_replaced(old: &Page, new: &Page) -> bool {
+    if let Some((old_task, task)) = old.task().zip(new.task()) {
+        return old.say != new.say
+            && old_task.goal != task.goal
+            && old_task.solution != task.solution;
+    }
+    old.question().unwrap().right != new.question().unwrap().right
+}
+
 #[test]
 fn random_edits_never_move_an_outcome_and_lose_one_only_with_its_exercise() {
     let (mut followed, mut lost) = (0, 0);
@@ -241,9 +246,9 @@ fn random_edits_never_move_an_outcome_and_lose_one_only_with_its_exercise() {
         let pages = lesson.pages.iter().cloned().enumerate();
         let mut pages =
             pages.map(|(index, page)| EditedPage { page, origin: Some(index) }).collect_vec();
-        let replaced = (0..=rng.next_below(4))
-            .filter_map(|_| edit(&mut pages, &others, &mut rng))
-            .collect_vec();
+        for _ in 0..=rng.next_below(4) {
+            edit_at_random(&mut pages, &others, &mut rng);
+        }
         // If a page is reworded and also gets the title of another, nobody can tell which of the two
         // it was made from.
         if pages.iter().any(|EditedPage { page, origin }| {
@@ -264,7 +269,7 @@ fn random_edits_never_move_an_outcome_and_lose_one_only_with_its_exercise() {
             if label == label_on(old, &progress) {
                 followed += usize::from(old.title != page.title && label.is_some());
             } else {
-                let is_gone = is_retitled_and_reworded(old, page) || replaced.contains(&index);
+                let is_gone = is_retitled_and_reworded(old, page) || is_replaced(old, page);
                 assert!(is_gone, "seed {seed}: lost the outcome of {}", old.title);
                 lost += 1;
             }
