@@ -21,7 +21,7 @@ impl World {
     pub fn enabled_actions_of_kind(&self, kind: ActionKind) -> Vec<Action> {
         let cluster = self.cluster();
         let in_flight = || self.network.messages_with_copy_counts().map(|(envelope, _)| envelope);
-        let deliverable = in_flight().filter(|envelope| self.check_deliverable(envelope).is_ok());
+        let deliverable = in_flight().filter(|envelope| !self.is_held(envelope));
         let droppable = in_flight().filter(|envelope| self.check_droppable(envelope).is_ok());
         let leaders = cluster.leaders();
         let is_monitoring = |leader: &_| self.require_monitoring_rival(*leader).is_ok();
@@ -63,7 +63,7 @@ impl World {
 
     /// Returns the messages that can be delivered now, once per copy.
     pub fn deliverable_messages(&self) -> impl Iterator<Item = &Envelope> {
-        self.network.all_copies().filter(|envelope| self.check_deliverable(envelope).is_ok())
+        self.network.all_copies().filter(|envelope| !self.is_held(envelope))
     }
 
     /// Returns the machines that are down.
