@@ -36,6 +36,7 @@ use super::text::{draw_lines, heading_line, tab_areas, tab_bar_widget};
 use super::theme::{BOLD, DIM, PLAIN};
 use crate::engine::narration::summarize_step;
 use crate::engine::protocol::Slot;
+use crate::engine::timeline::RunTree;
 use crate::engine::wording::truncate;
 use crate::lesson::LessonFrame;
 use crate::lesson::format::PagePanel;
@@ -85,12 +86,14 @@ pub(super) fn tab_lines(
     let Size { width, height } = size;
     let mut lines = match panel.tab() {
         PanelTab::Events => {
-            let steps = clamp_scroll_and_select_steps(run_view, height, scroll);
-            return step_summary_lines(run_view, steps, width);
+            let run = run_view.run.get_or_replay();
+            let steps = clamp_scroll_and_select_steps(run, height, scroll);
+            return step_summary_lines(run_view, run, steps, width);
         }
         PanelTab::Sequence => {
-            let steps = clamp_scroll_and_select_steps(run_view, height.saturating_sub(1), scroll);
-            return sequence_diagram_lines(run_view, steps, width);
+            let run = run_view.run.get_or_replay();
+            let steps = clamp_scroll_and_select_steps(run, height.saturating_sub(1), scroll);
+            return sequence_diagram_lines(run_view, run, steps, width);
         }
         PanelTab::Costs => match TimedRunMetrics::new(run_view) {
             Some(metrics) => metrics.lines(),
@@ -212,14 +215,13 @@ fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut Cl
 /// them are past steps, and a few are recorded steps ahead. Clamps `scroll` so that the list stays
 /// within the run.
 fn clamp_scroll_and_select_steps(
-    run_view: &RunView<'_>,
+    run: &RunTree,
     rows: u16,
     scroll: &mut isize,
 ) -> RangeInclusive<u32> {
-    let (rows, step_count) =
-        (i64::from(rows), i64::from(run_view.run.get_or_replay().length_including_steps_ahead()));
+    let (rows, step_count) = (i64::from(rows), i64::from(run.length_including_steps_ahead()));
     let clamp = |last_listed: i64| last_listed.clamp(rows.min(step_count), step_count);
-    let last_listed_unscrolled = clamp(i64::from(run_view.run.step_number()) + rows / 4);
+    let last_listed_unscrolled = clamp(i64::from(run.step_number()) + rows / 4);
     let last_listed = clamp(last_listed_unscrolled + *scroll as i64);
     *scroll = (last_listed - last_listed_unscrolled) as isize;
     (last_listed - rows + 1).max(1) as u32..=last_listed as u32
@@ -254,6 +256,7 @@ fn log_tab_lines(run_view: &RunView<'_>, width: u16) -> Vec<Line<'static>> {
 
 fn step_summary_lines(
     run_view: &RunView<'_>,
+    run: &RunTree,
     numbers: RangeInclusive<u32>,
     width: u16,
 ) -> Vec<Line<'static>> {
@@ -261,14 +264,10 @@ fn step_summary_lines(
         return vec![Line::styled("No steps yet.", DIM)];
     }
     let view = &run_view.view.with_colored_command_names();
-    let current = run_view.run.step_number();
-    let steps =
-        numbers.filter_map(|number| Some((number, run_view.run.get_or_replay().step_at(number)?)));
+    let current = run.step_number();
+    let steps = numbers.filter_map(|number| Some((number, run.step_at(number)?)));
     let lines = steps.map(|(number, step)| {
-        let mut line = Line::from_iter([
-            step_number_span(run_view.run.get_or_replay(), number),
-            Span::raw(" "),
-        ]);
+        let mut line = Line::from_iter([step_number_span(run, number), Span::raw(" ")]);
         let mut messages = step.sent_messages().chain(step.action.envelope());
         if let Some(rejection) =
             messages.find_map(|envelope| run_view.rejection(envelope, Some(step)))

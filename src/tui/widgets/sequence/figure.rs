@@ -29,6 +29,7 @@ use super::lifelines::{
 };
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step};
+use crate::engine::timeline::RunTree;
 use crate::engine::wording::{join_with_and, truncate};
 use crate::tui::scene::RunView;
 use crate::tui::widgets::highlight::highlight_notation;
@@ -73,6 +74,7 @@ enum ArrowRendering {
 /// A sequence diagram of consecutive steps, followed by a list of the messages still in flight.
 pub struct SequenceFigure<'a> {
     run_view: &'a RunView<'a>,
+    run: &'a RunTree,
     step_numbers: RangeInclusive<u32>,
     margin: StepMargin<'a>,
     lifelines: Lifelines<'a>,
@@ -86,8 +88,9 @@ impl<'a> SequenceFigure<'a> {
     ///
     /// Fails if the figure would have more than 5,000 rows.
     pub fn new(run_view: &'a RunView<'a>, first_step: u32) -> Result<Self, DiagramTooLong> {
-        let step_numbers = first_step..=run_view.run.step_number();
-        let sending_steps = SendingSteps::new(run_view);
+        let run = run_view.run.get_or_replay();
+        let step_numbers = first_step..=run.step_number();
+        let sending_steps = SendingSteps::new(run_view, run);
         if step_numbers.clone().count() + sending_steps.in_flight.len() > MAX_ROWS {
             return Err(DiagramTooLong);
         }
@@ -96,11 +99,12 @@ impl<'a> SequenceFigure<'a> {
         let mut processes = run_view.world().cluster().processes().collect::<Vec<_>>();
         processes.retain(|process| {
             matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
-                || is_involved_in_steps(run_view, step_numbers.clone(), *process)
+                || is_involved_in_steps(run_view, run, step_numbers.clone(), *process)
         });
         Ok(Self {
             run_view,
-            margin: StepMargin::new(run_view.run.get_or_replay(), step_numbers.clone()),
+            run,
+            margin: StepMargin::new(run, step_numbers.clone()),
             lifelines: Lifelines {
                 run_view,
                 spacing: lifeline_spacing_beside_captions(processes.len(), usize::MAX),
@@ -129,9 +133,7 @@ impl<'a> SequenceFigure<'a> {
     }
 
     fn steps(&self) -> impl Iterator<Item = (u32, &'a Step)> {
-        self.step_numbers
-            .clone()
-            .filter_map(|number| Some((number, self.run_view.run.get_or_replay().step_at(number)?)))
+        self.step_numbers.clone().filter_map(|number| Some((number, self.run.step_at(number)?)))
     }
 
     fn arrow(&self, number: u32, step: &Step) -> Option<Arrow> {
@@ -182,8 +184,7 @@ impl<'a> SequenceFigure<'a> {
         row: Line<'static>,
         rendering: ArrowRendering,
     ) -> Line<'static> {
-        let mut line =
-            Line::from(step_number_span(self.run_view.run.get_or_replay(), number).style(DIM));
+        let mut line = Line::from(step_number_span(self.run, number).style(DIM));
         line.push_span(Span::styled(self.margin.time(number), DIM));
         // Add "sent in step 2" unless the arrow already shows when the message was sent. A
         // graphical arrow shows that by starting in the row of the sending step, provided that the
@@ -242,13 +243,12 @@ struct SendingSteps<'a> {
 
 impl<'a> SendingSteps<'a> {
     /// Scans the run up to its current step.
-    fn new(run_view: &RunView<'a>) -> Self {
-        let run = run_view.run;
-        let initial = run.get_or_replay().step_at(1).map_or(run.world(), |step| &step.before.world);
+    fn new(run_view: &RunView<'a>, run: &'a RunTree) -> Self {
+        let initial = run.step_at(1).map_or(run.world(), |step| &step.before.world);
         let mut sending_steps = SendingTimes::new(initial, 0);
         let mut by_arrival_step = BTreeMap::new();
-        let steps = (1..=run.step_number())
-            .filter_map(|number| Some((number, run.get_or_replay().step_at(number)?)));
+        let steps =
+            (1..=run.step_number()).filter_map(|number| Some((number, run.step_at(number)?)));
         for (number, step) in steps {
             let sent = delivered_or_dropped_message(step)
                 .and_then(|envelope| sending_steps.of_oldest_copy(envelope));

@@ -40,13 +40,14 @@ const MIN_CAPTION_WIDTH: usize = "decision(1,A)".len();
 /// omitted too, and then the replicas if necessary.
 pub(crate) fn sequence_diagram_lines(
     run_view: &RunView<'_>,
+    run: &RunTree,
     step_numbers: RangeInclusive<u32>,
     width: u16,
 ) -> Vec<Line<'static>> {
-    let margin = StepMargin::new(run_view.run.get_or_replay(), step_numbers.clone());
+    let margin = StepMargin::new(run, step_numbers.clone());
     let width = usize::from(width).saturating_sub(margin.width());
     let mut processes = shown_processes_and_all_leaders(run_view);
-    processes.retain(|process| is_involved_in_steps(run_view, step_numbers.clone(), *process));
+    processes.retain(|process| is_involved_in_steps(run_view, run, step_numbers.clone(), *process));
     let fits = |count: usize| count * MIN_LIFELINE_SPACING + MIN_CAPTION_WIDTH <= width;
     if !fits(processes.len()) {
         processes.retain(|process| !matches!(process, ProcessId::Client(_)));
@@ -62,15 +63,14 @@ pub(crate) fn sequence_diagram_lines(
     let caption_width = width.saturating_sub(lifelines.width()) as u16;
 
     let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
-    let steps =
-        step_numbers.clone().map_while(|number| run_view.run.get_or_replay().step_at(number));
+    let steps = step_numbers.clone().map_while(|number| run.step_at(number));
     let entries: Vec<_> = steps.map(DiagramEntry::Step).collect();
     for ((number, entry), row) in step_numbers.zip(&entries).zip(lifelines.rows(&entries)) {
-        let mut line = Line::from(step_number_span(run_view.run.get_or_replay(), number));
+        let mut line = Line::from(step_number_span(run, number));
         line.push_span(Span::styled(margin.time(number), DIM));
         line.extend(row);
         line.extend(caption_of_steps(run_view, entry.steps(), caption_width));
-        if number > run_view.run.step_number() {
+        if number > run.step_number() {
             // A future step is dimmed. It loses its colors, which would be unreadable when dim.
             line = Line::styled(line.to_string(), DIM);
         }
@@ -100,10 +100,11 @@ fn shown_processes_and_all_leaders(run_view: &RunView<'_>) -> Vec<ProcessId> {
 /// the receiver of a message that is lost as soon as it is sent.
 pub(super) fn is_involved_in_steps(
     run_view: &RunView<'_>,
+    run: &RunTree,
     step_numbers: RangeInclusive<u32>,
     process: ProcessId,
 ) -> bool {
-    step_numbers.filter_map(|number| run_view.run.get_or_replay().step_at(number)).any(|step| {
+    step_numbers.filter_map(|number| run.step_at(number)).any(|step| {
         let mut messages = chain(delivered_or_dropped_message(step), shown_losses(run_view, step));
         step.action.involved_processes().any(|id| id == process)
             || messages.any(|envelope| envelope.to == process)
