@@ -72,7 +72,7 @@ fn work_is_saved_without_a_further_key_and_survives_a_kill() {
         let data = tempdir().unwrap();
         let mut terminal = open_lesson(data.path());
         page_down(&mut terminal);
-        wait_until_saved(&terminal, data.path(), "deliver L0>A0");
+        wait_until_saved(&terminal, data.path(), "deliver L0>A0 p1a(0.0)");
         terminal.kill();
         assert_eq!(solved_tasks(data.path()), ["First"]);
 
@@ -99,7 +99,7 @@ fn keys_do_nothing_while_the_window_is_too_small() {
     terminal.type_keys("1\x0c:deliver L0>A0\r\x03");
     assert_eq!(terminal.wait_for_end(), 0);
     let progress = saved_files(data.path()).remove("lesson-own.ron").unwrap();
-    assert!(!progress.contains("deliver"), "{progress}");
+    assert!(!LessonProgress::parse("own", &progress).unwrap().has_work(), "{progress}");
 }
 
 /// Writes a lesson of five pages, which [`open_lesson`] then opens instead of [`TASKS`].
@@ -263,7 +263,7 @@ fn idle_window_does_not_overwrite_progress() {
     let mut idle = open_lesson(data.path());
     let mut other = open_lesson(data.path());
     page_down(&mut other);
-    wait_until_saved(&other, data.path(), "deliver L0>A0");
+    wait_until_saved(&other, data.path(), "deliver L0>A0 p1a(0.0)");
     idle.type_keys("?");
     idle.wait_for("Glossary");
     idle.type_keys("\x03");
