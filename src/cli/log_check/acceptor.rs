@@ -224,11 +224,11 @@ impl AcceptorRecord {
             return Ok(());
         };
         let (name, command) = (&self.name, sanitize_and_quote(&vote.command));
-        // Name the ballot if the promise has an older vote, which may be for the same command.
+        // Name the ballot if the promise has an older pvalue, which may be for the same command.
         let message = if find_slot(entries, slot).is_some() {
             format!(
-                "{name} reports an older vote in slot {slot} instead of its vote for {command} in \
-                 ballot {}",
+                "{name} reports an older pvalue in slot {slot} instead of its vote for {command} \
+                 in ballot {}",
                 vote.ballot
             )
         } else {

@@ -31,6 +31,7 @@ use super::diagnostic::{LogError, NoteKind, sanitize_and_quote, sanitize_node_na
 use super::event::{EventKind, LogBallot, LogLine, LogPValue, LogSlot, SlotEvent};
 use super::rule::LogRule;
 use crate::engine::protocol::Phase;
+use crate::engine::wording::format_count;
 
 /// A new proposal, and everything that determines whether phase 1 allows it.
 pub(super) struct ProposalCheck<'a> {
@@ -124,14 +125,15 @@ impl<'a> ProposalCheck<'a> {
             let (span, label) = if !self.is_usable(&promise) {
                 (line.field_span("from_slot"), format!("does not count for slot {slot}"))
             } else if !has_enough_promises {
-                (line.field_span("node"), format!("{name} promised"))
+                let needed = format_count(self.quorum_size, "promise is", "promises are");
+                (line.field_span("node"), format!("{name} promised, but {needed} needed"))
             } else if let Some(Report { ballot, command, is_copy }) = self.report(&promise) {
                 let verb = if is_copy { "reported" } else { "had voted for" };
                 let label =
                     format!("{name} {verb} {} in ballot {ballot}", sanitize_and_quote(command));
                 (line.reported_pvalue_span(ballot, slot), label)
             } else {
-                (line.field_span("accepted"), format!("{name} reported no vote in slot {slot}"))
+                (line.field_span("accepted"), format!("{name} allows any command in slot {slot}"))
             };
             error = error.with_evidence(span, label);
         }

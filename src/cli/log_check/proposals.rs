@@ -60,7 +60,10 @@ impl Mention {
         let help = "the ballot's leader may instead have written this entry before it won, or with \
                     the wrong command, or a `promise` may be missing from the log";
         error
-            .with_note(NoteKind::Note, "the promises for this ballot don't allow this proposal")
+            .with_note(
+                NoteKind::Note,
+                format!("the promises for ballot {ballot} don't allow this proposal"),
+            )
             .with_note(NoteKind::Help, help)
     }
 }
@@ -101,9 +104,9 @@ impl Proposal {
 
     fn add_evidence_to_error(&self, error: LogError) -> LogError {
         match self.mention {
-            None => error.with_evidence(self.line.field_span("command"), "the first proposal"),
+            None => error.with_evidence(self.line.field_span("command"), "the earlier proposal"),
             Some(mention) => {
-                error.with_evidence(mention.span(&self.line), "this counts as the first proposal")
+                error.with_evidence(mention.span(&self.line), "this counts as a proposal")
             }
         }
     }

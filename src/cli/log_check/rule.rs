@@ -39,7 +39,8 @@ impl LogRule {
                  ballot (needed for PMMC invariant R1)"
             }
             Self::ReportsHighestVotes => {
-                "a promise reports the acceptor's highest vote in each slot (PMMC invariant A3)"
+                "in each slot, a promise reports the acceptor's highest vote, or a pvalue with a \
+                 higher ballot (PMMC invariant A3)"
             }
             Self::VoteNotBelowBallot => {
                 "an acceptor never votes below its current ballot (PMMC invariant A2)"

@@ -66,6 +66,22 @@ fn copy_in_a_repeated_promise_binds_the_leader_only_if_both_promises_have_it() {
 }
 
 #[test]
+fn earlier_copy_in_a_repeated_promise_is_kept_only_if_the_later_copy_is_at_least_as_high() {
+    let (low, high) = (X_IN_FIRST_BALLOT, ([1, 0], 1, "y"));
+    let in_other_slot = ([1, 0], 2, "w");
+    let promised = |first, second| {
+        let log = proposed_twice().propose("L1", [1, 0], 2, "w").promise("A2", [2, 0], &[]);
+        let log = log.promise("A1", [2, 0], &[in_other_slot, first]);
+        log.promise("A1", [2, 0], &[in_other_slot, second])
+    };
+    promised(high, low).propose("L2", [2, 0], 1, "x").assert_passes();
+    for (slot, command) in [(1, "z"), (2, "x")] {
+        let log = promised(low, high).propose("L2", [2, 0], slot, command);
+        log.assert_breaks(LogRule::HighestReportedCommand);
+    }
+}
+
+#[test]
 fn repeated_promise_that_covers_more_slots_replaces_the_earlier_one() {
     let propose_after = |accepted: &[(Ballot, u64, &str)]| {
         let truncated = json!({"event": "promise", "node": "A1", "ballot": [1, 0], "accepted": accepted, "from_slot": 2});
