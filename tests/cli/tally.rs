@@ -132,6 +132,14 @@ fn results_count_even_if_a_form_has_removed_their_line_breaks() {
 }
 
 #[test]
+fn other_cells_of_a_form_neither_hide_a_result_nor_join_an_answer() {
+    let line = "a/1, wrong on the first try: Title (answered: A2)";
+    let cells = ["b<ballot_num", "Ann (she/her)", "L0 -> A1"];
+    let output = tally(cells.map(|cell| format!("{line}\t{cell}\n")).concat()).out;
+    assert!(output.contains("Counted 3 results") && output.contains(" 3  A2\n"), "{output}");
+}
+
+#[test]
 fn lessons_are_in_course_order_and_a_changed_title_does_not_split_a_row() {
     let ids = ["week10", "acceptors", "week9", "roles", "introduction"];
     let lines = ids.map(|id| format!("{id}/2, skipped: Ellect\n{id}/10, skipped: Last\n"));

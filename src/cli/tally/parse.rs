@@ -35,10 +35,13 @@ pub(super) struct Head {
 
 /// Returns the lines of all the results in `text`, in order.
 pub(super) fn result_lines(text: &str) -> Vec<ResultLine> {
-    let text = plain_text(text);
+    lines_in_plain_text(&plain_text(text))
+}
+
+fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
     let mut lines = Vec::new();
     // Go backward, because the start of each head is the end of the tail before it.
-    let mut remaining = text.as_str();
+    let mut remaining = text;
     for (slash, _) in text.rmatch_indices('/') {
         let before_id = text[..slash].trim_end_matches(is_part_of_id);
         if let Some((head, tail)) = parse_head(&remaining[before_id.len()..]) {
@@ -50,20 +53,20 @@ pub(super) fn result_lines(text: &str) -> Vec<ResultLine> {
     lines
 }
 
-/// Removes HTML markup, an email's `>` marks and unprintable characters from `text`. A result
-/// contains no `<`, so this can't harm one that was saved as plain text.
+/// Removes HTML markup, an email's `>` marks and unprintable characters from `text`.
 fn plain_text(text: &str) -> String {
     let mut pieces = text.split('<');
     let mut without_tags = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
-        let is_tag = piece.starts_with(|char: char| char.is_ascii_alphabetic() || char == '/');
-        let after_tag = piece.split_once('>').filter(|_| is_tag).map(|(_, rest)| rest);
-        without_tags.extend(["\n", after_tag.unwrap_or(piece)]);
+        // A result contains no `<`, but a student's comment may, as in "b<ballot_num". What follows
+        // is then no tag, and may hold the results of other students.
+        let tag = piece.split_once('>').filter(|(tag, _)| lines_in_plain_text(tag).is_empty());
+        without_tags.extend(["\n", tag.map_or(piece, |(_, after_tag)| after_tag)]);
     }
     let mut decoded = html_escape::decode_html_entities(&without_tags).into_owned();
     decoded.retain(|char| char.is_whitespace() || !is_unprintable(char));
-    // A result contains no `"` either. In a CSV file, that character ends a cell.
-    let lines = decoded.split(['\n', '\r', '"']);
+    // A result contains no `"` either. In a CSV file, that character or a tab ends a cell.
+    let lines = decoded.split(['\n', '\r', '"', '\t']);
     lines
         .map(|line| line.trim_start_matches(|char: char| char == '>' || char.is_whitespace()))
         .join("\n")
