@@ -11,7 +11,8 @@ use itertools::{Itertools, chain};
 use serde::{Deserialize, Serialize};
 
 use super::{FirstAnswer, Help, LessonProgress, SavedAttempt, without_final_punctuation};
-use crate::engine::syntax::format_predicate;
+use crate::engine::sim::Setup;
+use crate::engine::syntax::{format_cluster_and_options, format_predicate};
 use crate::lesson::format::{Lesson, LessonText, Page, PageKind, PageStart};
 
 /// The contents of each exercise in one version of a lesson, by title.
@@ -23,8 +24,8 @@ pub type ExercisesByTitle = BTreeMap<String, ExerciseContents>;
 pub struct ExerciseContents {
     /// The page's text.
     say: String,
-    /// The actions that prepare the page. Several questions may ask "Is this state possible?", and
-    /// differ only in these.
+    /// The cluster and options, if the page starts a run, and the actions that prepare the page.
+    /// Several questions may ask "Is this state possible?", and differ only in these.
     setup: Vec<String>,
     kind: ExerciseKind,
 }
@@ -64,11 +65,12 @@ impl ExerciseContents {
             },
             PageKind::Text | PageKind::Demo { .. } | PageKind::Walkthrough { .. } => return None,
         };
-        let setup_of_run = match &page.start {
-            PageStart::NewRun(run) => run.setup.as_slice(),
-            PageStart::Previous | PageStart::SameAs(_) => &[],
-        };
-        let setup = chain(setup_of_run, &page.setup).map(LessonText::to_string).collect();
+        let mut setup = Vec::new();
+        if let PageStart::NewRun(run) = &page.start {
+            setup.push(format_cluster_and_options(&Setup::new(run.cluster, run.options.clone())));
+            setup.extend(run.setup.iter().map(LessonText::to_string));
+        }
+        setup.extend(page.setup.iter().map(LessonText::to_string));
         Some(Self { say: page.say.to_string(), setup, kind })
     }
 
@@ -117,29 +119,43 @@ impl ExerciseWork {
 /// Says whether some saved work may belong to the exercise with the given title and contents.
 type Rule = fn(&ExerciseWork, &str, &ExerciseContents) -> bool;
 
-/// The rules that pair saved work with exercises, in the order in which they are tried.
+const IS_UNCHANGED: Rule =
+    |work, title, contents| work.title == title && work.contents.as_ref() == Some(contents);
+
+/// The rules that pair saved work with exercises, in the order in which they are tried. The title
+/// comes last, because another exercise may now have it, as happens when "Question 1" and
+/// "Question 2" are renumbered.
 const RULES: [Rule; 4] = [
-    // Nothing has changed.
-    |work, title, contents| work.title == title && work.contents.as_ref() == Some(contents),
-    // Only the title has changed. This rule comes before the next one, because another exercise
-    // may now have the old title, as happens when "Question 1" and "Question 2" are renumbered.
+    IS_UNCHANGED,
+    // Only the title has changed.
     |work, _, contents| work.contents.as_ref() == Some(contents),
+    // The page's text has changed, but the exercise asks exactly the same.
+    |work, _, contents| {
+        work.contents.as_ref().is_some_and(|old| old.is_equal_except_for_text(contents))
+    },
     // The exercise has been edited, but keeps its title and something else.
     |work, title, contents| {
         work.title == title && work.contents.as_ref().is_none_or(|old| old.has_part_of(contents))
-    },
-    // The title and the page's text have changed, but the exercise asks exactly the same.
-    |work, _, contents| {
-        work.contents.as_ref().is_some_and(|old| old.is_equal_except_for_text(contents))
     },
 ];
 
 impl LessonProgress {
     /// Returns this progress for the version of the lesson that has `exercises`. Each piece of work
-    /// moves to its exercise's current title, or is [set aside](Self::set_aside) if that exercise is
-    /// gone. Work that was set aside earlier returns if its exercise has returned.
+    /// moves to its exercise's current title, or is [set aside](Self::set_aside) if that exercise
+    /// is gone. Work that was set aside earlier returns if its exercise has returned.
     #[must_use]
     pub fn matched_to(&self, exercises: &ExercisesByTitle) -> Self {
+        let mut unpaired: Unpaired<'_> = exercises.iter().collect();
+        let mut current = self.work_in_each_exercise();
+        let mut earlier = self.set_aside.iter().cloned().collect();
+        let mut pairs = take_pairs(&mut current, &mut unpaired, &RULES);
+        pairs.extend(take_pairs(&mut earlier, &mut unpaired, &RULES));
+        // The author may have undone an edit in several steps. An exercise then has an empty entry
+        // from the step before, although its own work is still set aside.
+        let skipped = pairs.iter().filter(|(_, work)| work.is_empty());
+        let mut skipped = skipped.map(|&(title, _)| (title, &exercises[title])).collect();
+        pairs.extend(take_pairs(&mut earlier, &mut skipped, &[IS_UNCHANGED]));
+
         let mut matched = Self {
             lesson: self.lesson.clone(),
             page: self.page.clone(),
@@ -147,17 +163,11 @@ impl LessonProgress {
             frame: self.frame,
             has_reached_end: self.has_reached_end,
             exercises: exercises.clone(),
+            set_aside: chain(current, earlier).filter(|work| !work.is_empty()).collect(),
             ..Self::default()
         };
-        let mut unpaired: BTreeMap<&String, &ExerciseContents> = exercises.iter().collect();
-        for mut works in [self.work_in_each_exercise(), self.set_aside.iter().cloned().collect()] {
-            for rule in RULES {
-                for (index, title) in unique_pairs(&works, &unpaired, rule).into_iter().rev() {
-                    unpaired.remove(title);
-                    matched.insert_work(title, works.remove(index));
-                }
-            }
-            matched.set_aside.extend(works.into_iter().filter(|work| !work.is_empty()));
+        for (title, work) in pairs {
+            matched.insert_work(title, work);
         }
         matched
     }
@@ -204,11 +214,31 @@ impl LessonProgress {
     }
 }
 
+/// The exercises that have no work paired with them yet, by title.
+type Unpaired<'a> = BTreeMap<&'a String, &'a ExerciseContents>;
+
+/// Applies each of `rules` in turn. Removes each pair that it finds from `works` and `exercises`,
+/// and returns the pairs as a title and its work.
+fn take_pairs<'a>(
+    works: &mut Vec<ExerciseWork>,
+    exercises: &mut Unpaired<'a>,
+    rules: &[Rule],
+) -> Vec<(&'a String, ExerciseWork)> {
+    let mut pairs = Vec::new();
+    for &rule in rules {
+        for (index, title) in unique_pairs(works, exercises, rule).into_iter().rev() {
+            exercises.remove(title);
+            pairs.push((title, works.remove(index)));
+        }
+    }
+    pairs
+}
+
 /// Returns the pairs that `rule` allows, each as an index into `works` and a title, ordered by
 /// index. A pair is left out if the rule also allows another partner for either side.
 fn unique_pairs<'a>(
     works: &[ExerciseWork],
-    exercises: &BTreeMap<&'a String, &ExerciseContents>,
+    exercises: &Unpaired<'a>,
     rule: Rule,
 ) -> Vec<(usize, &'a String)> {
     let mut pairs: Vec<(usize, &String)> = works

@@ -102,6 +102,45 @@ fn question_and_its_replacement_each_keep_their_own_answer() {
 }
 
 #[test]
+fn edit_can_be_undone_in_several_steps() {
+    let other_ask: Edits<'_> = &[("of three", "of the three")];
+    let mut saved = finished_week_5();
+    for edits in [&[FIX_TITLES, other_ask].concat(), other_ask, &[]] {
+        saved = open(&week_5(edits), &saved).saved_progress();
+    }
+    assert_eq!(outcomes(&saved, &week_5(&[])), [RIGHT, SOLVED]);
+}
+
+/// Returns a lesson of yes-or-no questions, each given as its title, other fields and `ask`.
+fn quiz(questions: &[(&str, &str, &str)]) -> Arc<Lesson> {
+    let page = |(title, fields, ask): &(&str, &str, &str)| {
+        format!(
+            r#"Page(title: "{title}", {fields} kind: Question(ask: "{ask}", position: 1,
+                right: (text: "Yes", why: "."), wrong: [(text: "No", why: ".")]))"#
+        )
+    };
+    let pages = questions.iter().map(page).join(", ");
+    let text = format!(r#"Lesson(format: 1, id: "quiz", title: "Quiz", pages: [{pages}])"#);
+    Arc::new(Lesson::parse("quiz.ron", &text).unwrap())
+}
+
+#[test]
+fn answer_never_goes_to_a_question_that_only_looks_like_its_own() {
+    let answered =
+        Tui::lesson(&quiz(&[("Q1", "start: NewRun(),", "Safe?")])).press("1").saved_progress();
+    let reworded = r#"start: NewRun(), say: "Look.","#;
+    let renumbered = quiz(&[("Q1", "start: NewRun(),", "Live?"), ("Q2", reworded, "Safe?")]);
+    assert_eq!(outcomes(&answered, &renumbered), [SKIPPED, RIGHT]);
+    for other_state in [
+        "start: NewRun(cluster: (acceptors: 5)),",
+        "start: NewRun(options: (bugs: [amnesia])),",
+        r#"start: NewRun(), setup: ["crash A0"],"#,
+    ] {
+        assert_eq!(outcomes(&answered, &quiz(&[("Q2", other_state, "Safe?")])), [SKIPPED]);
+    }
+}
+
+#[test]
 fn progress_without_a_record_of_its_exercises_gains_one_when_it_is_opened() {
     let mut older = finished_week_5();
     older.exercises.clear();
@@ -249,8 +288,8 @@ fn random_edits_never_move_an_outcome_and_lose_one_only_with_its_exercise() {
         for _ in 0..=rng.next_below(4) {
             edit_at_random(&mut pages, &others, &mut rng);
         }
-        // If a page is reworded and also gets the title of another, nobody can tell which of the two
-        // it was made from.
+        // If a page is reworded and also gets the title of another, it may be impossible to tell
+        // which of the two it was made from.
         if pages.iter().any(|EditedPage { page, origin }| {
             origin.is_none_or(|index| is_retitled_and_reworded(&lesson.pages[index], page))
                 && lesson.pages.iter().any(|old| old.title == page.title)
