@@ -19,8 +19,9 @@ use crate::engine::narration::pseudocode::OwnerCode;
 use crate::engine::narration::{HideableConcept, SafetyStatus, ViewOptions};
 use crate::engine::protocol::{OnPreempted, ProcessId};
 use crate::engine::sim::{Action, Detail, Notation, ProcessField, ProgressVerdict, Step};
-use crate::lesson::LessonFrame;
+use crate::engine::timeline::RunTree;
 use crate::lesson::format::{LessonTrack, PageKind, PagePanel};
+use crate::lesson::{FrameKind, LessonFrame};
 
 impl<'a> Scene<'a> {
     /// Returns the scene that shows `input`.
@@ -31,7 +32,12 @@ impl<'a> Scene<'a> {
             ScreenKind::FreePlay(_) => return scene,
             ScreenKind::Task { frame, .. } | ScreenKind::Page(frame) => frame,
         };
-        for run in frame.runs_for_layout.iter() {
+        // On a long page, the runs are only a sample, which may lack the step on screen.
+        let is_sampled = |run: &RunTree| run.step_number() == frame.run.step_number();
+        let is_missing = matches!(frame.kind, FrameKind::Read)
+            && frame.timed_part.is_none()
+            && !frame.runs_for_layout.iter().any(is_sampled);
+        for run in chain(&*frame.runs_for_layout, is_missing.then_some(&frame.run)) {
             // These pictures only serve to size the boxes. Build them as the sandbox would, so that
             // they don't change as the user steps through the page.
             let input = &SceneInput::new(run, input.view);

@@ -59,6 +59,17 @@ fn no_box_moves_when_a_question_is_answered_or_a_task_is_solved() {
 }
 
 #[test]
+fn frame_of_a_very_long_page_has_room_for_its_own_messages() {
+    let stage = |actions| format!(r#"(say: "Words.", actions: ["{actions}"]),"#);
+    let first = ["wait", "wait", "wait", "elect L0; elect L1", "deliver all"].map(stage);
+    let stages = first.concat() + &stage("wait").repeat(35);
+    let mut tui = Tui::pages(&format!(
+        r#"Page(title: "Long", say: "Words.", kind: Demo(stages: [{stages}]))"#
+    ));
+    tui.repeat("space", 4).shows("L0→A0 p1a(0.0)").shows("L1→A0 p1a(0.1)");
+}
+
+#[test]
 fn mistake_in_a_task_keeps_the_boxes_and_the_goal() {
     let mut tui = page("safety", "Elect L2 without a word about A");
     tui.press("1").shows("✗ MISTAKE").shows("A1 voted first").shows("But ballots can");
