@@ -298,6 +298,12 @@ fn cluster_is_not_called_stuck_if_a_bug_can_count_an_old_reply_as_a_vote() {
 }
 
 #[test]
+fn cluster_is_called_stuck_despite_that_bug_if_no_reply_is_in_flight() {
+    sandbox_after("option bugs +stale_p2b; elect L0; deliver all; crash A1; crash A2")
+        .shows("new commands stuck");
+}
+
+#[test]
 fn violation_does_not_blame_the_owner_of_a_ballot_for_the_proposal_of_another_leader() {
     let mut tui = sandbox_after(
         "option bugs +no_tiebreak; propose L0 1 A; propose L1 1 B; elect L0; phase1 L0 A0 A1; \

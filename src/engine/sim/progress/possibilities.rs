@@ -258,7 +258,9 @@ impl<'a> PossibleFutures<'a> {
         let (world, ballot) = (self.world, leader.ballot_num);
         // With this bug, a reply that is already in flight can count as a vote for a new command,
         // even if its sender is down.
-        if world.context().options.has_bug(Bug::StaleP2b) {
+        if world.context().options.has_bug(Bug::StaleP2b)
+            && self.inbox(leader.id).any(|envelope| matches!(envelope.message, Message::P2b { .. }))
+        {
             return true;
         }
         // With this bug, the repeated replies of a single acceptor add up to a quorum.
