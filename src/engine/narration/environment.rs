@@ -113,7 +113,7 @@ pub(super) fn describe_option_change(
     description
 }
 
-/// Returns `change` in a few words, such as `Inject bug amnesia` or `Leaders back off`.
+/// Returns `change` in a few words, such as `Inject bug amnesia` or `Stay passive`.
 pub(crate) fn summarize_option_change(change: OptionChange) -> String {
     let switches_away_from = |on_preempted| {
         let mut options = ProtocolOptions { on_preempted, ..ProtocolOptions::default() };
@@ -125,7 +125,7 @@ pub(crate) fn summarize_option_change(change: OptionChange) -> String {
             "Retry at once".to_owned()
         }
         OptionChange::SetValue(_) if switches_away_from(OnPreempted::Rescout) => {
-            "Leaders back off".to_owned()
+            "Stay passive".to_owned()
         }
         OptionChange::Bugs(SetChange::Add(bug)) => format!("Inject bug {bug}"),
         OptionChange::Bugs(SetChange::Remove(bug)) => format!("Remove bug {bug}"),

@@ -306,7 +306,7 @@ fn explain_outdated_leader(world: &World) -> Option<StallExplanation> {
         (format!("{leader} thinks it is active until a p2a is rejected."), remedy)
     } else {
         // Give no advice, because a bug may keep the leader from ever being preempted.
-        (format!("{leader} has been replaced, but thinks it is active."), None)
+        (format!("{leader} thinks it is active, but a quorum has adopted a higher ballot."), None)
     };
     Some(StallExplanation { subject: Some(leader), ..StallExplanation::new(reason, remedy) })
 }

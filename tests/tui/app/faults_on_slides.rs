@@ -214,7 +214,7 @@ fn ending_recommends_healing_only_if_the_partition_keeps_the_leader_from_being_r
 #[test]
 fn ending_recommends_no_command_if_a_bug_may_keep_the_outdated_leader_active() {
     let mut tui = slide(19, 1);
-    tui.press("c L 1").apply("option bugs +rejection_is_vote").shows("L0 has been replaced, but");
+    tui.press("c L 1").apply("option bugs +rejection_is_vote").shows("active, but a quorum has");
     assert_eq!(recommended_key(&tui), None);
 }
 

@@ -296,7 +296,7 @@ fn plot_names_what_the_duel_key_has_changed() {
     let mut tui = playing_timed_sandbox();
     play_for_seconds(tui.resize(120, 36).press("D"), 2);
     tui.shows("s: retry at once").does_not_show("on_preempted");
-    tui.press("D").shows("s: leaders back off");
+    tui.press("D").shows("s: stay passive");
 }
 
 #[test]
