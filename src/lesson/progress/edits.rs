@@ -53,6 +53,8 @@ impl ExerciseContents {
 
     fn of_page(page: &Page) -> Option<Self> {
         let kind = match &page.kind {
+            // A link leaves out the words of a hidden question, so nothing identifies it.
+            PageKind::Question(question) if page.hidden && question.ask.is_empty() => return None,
             PageKind::Question(question) => ExerciseKind::Question {
                 ask: question.ask.to_string(),
                 choices: chain([&question.right], &question.wrong)

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paxoscope::engine::sim::rng::Rng;
-use paxoscope::lesson::format::{Lesson, LessonText, MarkdownText, Page, PageKind};
+use paxoscope::lesson::format::{
+    Lesson, LessonText, MarkdownText, Page, PageKind, source_for_students,
+};
 use paxoscope::lesson::{ExerciseContents, FirstAnswer, Help, LessonProgress, built_in_lessons};
 use paxoscope::tui::app::{ContentLibrary, SaveData, Session};
 
@@ -146,6 +148,16 @@ fn progress_without_a_record_of_its_exercises_gains_one_when_it_is_opened() {
     older.exercises.clear();
     let saved = open(&week_5(&[]), &older).saved_progress();
     assert_eq!(outcomes(&saved, &week_5(FIX_TITLES)), [RIGHT, SOLVED]);
+}
+
+#[test]
+fn older_answer_survives_a_link_in_which_its_question_is_hidden() {
+    let mut older = finished_week_5();
+    older.exercises.clear();
+    let hidden = week_5(&[(r#"promisses?","#, r#"promisses?", hidden: true,"#)]);
+    let linked = Lesson::parse("link", &source_for_students(&hidden)).unwrap();
+    let saved = open(&linked.into(), &older).saved_progress();
+    assert_eq!(outcomes(&saved, &week_5(&[])), [RIGHT, SOLVED]);
 }
 
 #[test]
