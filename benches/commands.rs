@@ -19,6 +19,8 @@ const RUNS_PER_COMMAND: usize = 9;
 /// The sizes of the inputs, as multiples of a usual one.
 const SCALES: [usize; 2] = [1, 10];
 
+const LESSONS_PER_STUDENT: usize = 20;
+
 /// A lesson of ordinary length, with questions and tasks but no plot.
 const LESSON: &str = include_str!("../lessons/preemption.ron");
 /// The built-in lesson with the largest plots.
@@ -145,15 +147,18 @@ fn write_inputs(program: &Program<'_>, scale: usize) -> io::Result<()> {
     write_results(program, 50 * scale)
 }
 
-/// Writes one handed-in result for each of `students`.
+/// Writes a file for each of `students`, with their results in [`LESSONS_PER_STUDENT`] lessons.
 fn write_results(program: &Program<'_>, students: usize) -> io::Result<()> {
     let keys = program.dir.join("keys.txt");
     fs::write(&keys, "end\n")?;
     program.run_with_input("lesson preemption --plain", File::open(keys)?.into())?;
-    let result = program.run("lesson")?;
+    let listing = String::from_utf8_lossy(&program.run("lesson")?).into_owned();
+    let (_, result) = listing.split_once("\n\n").expect("the results follow the list of lessons");
+    let in_lesson = |number| result.replace("preemption/", &format!("week{number}/"));
+    let results: String = (0..LESSONS_PER_STUDENT).map(in_lesson).collect();
     let dir = program.dir.join("results");
     fs::create_dir(&dir)?;
-    (0..students).try_for_each(|number| fs::write(dir.join(format!("{number}.txt")), &result))
+    (0..students).try_for_each(|number| fs::write(dir.join(format!("{number}.txt")), &results))
 }
 
 /// Returns a copy of [`LESSON`] with the given `id`, in which the pages are repeated `count` times.
