@@ -132,6 +132,13 @@ fn results_count_even_if_a_form_has_removed_their_line_breaks() {
 }
 
 #[test]
+fn color_codes_in_a_copy_of_a_terminal_do_not_change_the_tally() {
+    let class = class().concat();
+    let colored = class.lines().map(|line| format!("\x1b[1;32m{line}\x1b[0m\n"));
+    assert_eq!(tally(colored.collect::<String>()), tally(class));
+}
+
+#[test]
 fn other_cells_of_a_form_neither_hide_a_result_nor_join_an_answer() {
     let line = "a/1, wrong on the first try: Title (answered: A2)";
     let cells = ["b<ballot_num", "Ann (she/her)", "L0 -> A1"];

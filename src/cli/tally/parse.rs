@@ -35,7 +35,7 @@ pub(super) struct Head {
 
 /// Returns the lines of all the results in `text`, in order.
 pub(super) fn result_lines(text: &str) -> Vec<ResultLine> {
-    lines_in_plain_text(&plain_text(text))
+    lines_in_plain_text(&plain_text(&without_color_codes(text)))
 }
 
 fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
@@ -51,6 +51,18 @@ fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
     }
     lines.reverse();
     lines
+}
+
+/// Removes a terminal's color codes, such as `ESC [32m`, which would otherwise join a lesson's id.
+fn without_color_codes(text: &str) -> String {
+    let mut pieces = text.split("\x1b[");
+    let first = pieces.next();
+    let after_codes = pieces.map(|piece| {
+        let after_numbers =
+            piece.trim_start_matches(|char: char| char.is_ascii_digit() || char == ';');
+        after_numbers.strip_prefix('m').unwrap_or(piece)
+    });
+    first.into_iter().chain(after_codes).collect()
 }
 
 /// Removes HTML markup, an email's `>` marks and unprintable characters from `text`.
