@@ -275,7 +275,7 @@ fn duel_lasts_until_the_user_ends_it() {
     for (keys, presses) in sample_in_debug_build(iproduct!(takeovers, [0, 3, 9, 14, 18, 25])) {
         let mut tui = default_sandbox();
         tui.press(keys).repeat("space", presses).press("f D");
-        tui.shows("D to end the duel");
+        tui.shows("D to stop retrying");
         let commands = tui.world().context().commands.len();
         tui.repeat(">", 24).shows("[D] end duel");
         assert!(longest_log(&tui) < commands, "{keys}, {presses}");

@@ -139,7 +139,7 @@ pub(crate) fn toggle_duel(play: &mut FreePlay) -> UpdateResult {
     if !was_on {
         return Ok(FollowUp::notice(
             "Two leaders compete for a slot. Press <kbd>Space</kbd> to watch, or <kbd>D</kbd> to \
-             end the duel.",
+             stop retrying.",
         ));
     }
     options::stop_retrying_at_once(play)?;

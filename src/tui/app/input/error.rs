@@ -77,7 +77,7 @@ pub(crate) enum InputError {
     #[error("This is the last recorded step. Nothing else will happen unless you act.")]
     RunHasEnded,
     #[error(
-        "Paused, because this run is nearly full. Make your last changes now, and then press \
+        "Paused, because this run is nearly full. End any duel or fault now, and then press \
          <kbd>g</kbd> to go on."
     )]
     RunIsNearlyFull,
