@@ -37,7 +37,7 @@ impl LessonSize {
 #[derive(Default)]
 pub(super) struct LessonBudget {
     pub(super) runs: FileBudget,
-    /// The field `runs` of this size is not kept up to date.
+    /// The totals so far. `size.runs` is unused, because `self.runs` tracks that total.
     size: LessonSize,
 }
 

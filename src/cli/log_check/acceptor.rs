@@ -41,8 +41,8 @@ impl PromiseRecord {
     }
 
     /// Merges a `later` promise of the same ballot into this one. The leader may have received
-    /// either one. So keep the promise that covers more slots, with only those copies that the
-    /// other promise matches or exceeds.
+    /// either one. So keep the promise that covers more slots. Keep each of its copies only if the
+    /// other promise has a copy for that slot with at least as high a ballot.
     fn merge(&mut self, mut later: Self) {
         if later.from_slot < self.from_slot {
             std::mem::swap(self, &mut later);

@@ -35,8 +35,8 @@ impl ClusterConfig {
         Ok(Self { first_slot: cluster.first_slot.unwrap_or(1), phase1_quorum, phase2_quorum, line })
     }
 
-    /// Checks that `slot` is in range. `find_span` parses a whole line, so it is called only for
-    /// an error.
+    /// Checks that `slot` is in range. Calls `find_span` only if the slot is out of range, because
+    /// `find_span` parses the whole line.
     pub(super) fn validate_slot<'a>(
         &self,
         slot: LogSlot,

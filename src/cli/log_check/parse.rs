@@ -12,9 +12,10 @@ use super::event::{EventKind, LogBallot, LogEvent, LogLine, LogPValue, LogSlot, 
 /// Maximum length of a line of a log, without its newline. Parsing a line can take many times its
 /// size in memory.
 pub const MAX_LOG_LINE_BYTES: usize = 16 << 20;
-/// How the word `event` appears if a line is read in the wrong encoding, with the line's real
-/// encoding. That happens if one program appends to a log that another has started. UTF-8 that is
-/// read as UTF-16 has two forms, because the word can start at an even or an odd byte.
+/// The garbled forms of the word `event` in a line that is read in the wrong encoding. Each is
+/// paired with the name of the line's real encoding. Encodings get mixed if one program appends to
+/// a log that another has started. UTF-8 that is read as UTF-16 has two forms, because the word can
+/// start at an even or an odd byte.
 const MISREAD_EVENT: [(&str, &str); 3] =
     [("e\0v\0e\0n\0t", "UTF-16"), ("\u{7665}\u{6e65}", "UTF-8"), ("\u{6576}\u{746e}", "UTF-8")];
 const CURLY_QUOTATION_MARKS: [char; 5] = ['“', '”', '„', '‘', '’'];

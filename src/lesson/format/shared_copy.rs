@@ -1,4 +1,5 @@
-//! Makes the copy of a lesson's source that goes into a link, which students can take apart.
+//! Removes the private parts of a lesson's source before it goes into a link, because students can
+//! extract the source from the link.
 
 use super::lesson::Lesson;
 use super::tokens::{Token, tokens};

@@ -131,11 +131,11 @@ const RULES: [Rule; 4] = [
     IS_UNCHANGED,
     // Only the title has changed.
     |work, _, contents| work.contents.as_ref() == Some(contents),
-    // The page's text has changed, but the exercise asks exactly the same.
+    // Only the page's `say`, and perhaps its title, has changed.
     |work, _, contents| {
         work.contents.as_ref().is_some_and(|old| old.is_equal_except_for_text(contents))
     },
-    // The exercise has been edited, but keeps its title and something else.
+    // The exercise has been edited, but keeps its title and part of its contents.
     |work, title, contents| {
         work.title == title && work.contents.as_ref().is_none_or(|old| old.has_part_of(contents))
     },
@@ -152,8 +152,8 @@ impl LessonProgress {
         let mut earlier = self.set_aside.iter().cloned().collect();
         let mut pairs = take_pairs(&mut current, &mut unpaired, &RULES);
         pairs.extend(take_pairs(&mut earlier, &mut unpaired, &RULES));
-        // The author may have undone an edit in several steps. An exercise then has an empty entry
-        // from the step before, although its own work is still set aside.
+        // Restore set-aside work to an unchanged exercise that was paired only with an empty entry.
+        // That happens if the author undoes an edit over several versions of the lesson.
         let skipped = pairs.iter().filter(|(_, work)| work.is_empty());
         let mut skipped = skipped.map(|&(title, _)| (title, &exercises[title])).collect();
         pairs.extend(take_pairs(&mut earlier, &mut skipped, &[IS_UNCHANGED]));
@@ -174,8 +174,8 @@ impl LessonProgress {
         matched
     }
 
-    /// Returns an entry for each exercise, even if the student has skipped it. An empty entry is
-    /// paired too, which keeps its exercise from getting the work of another.
+    /// Returns an entry for each exercise, even if the student has skipped it. The empty entries
+    /// take part in the pairing, so that a skipped exercise can't receive another exercise's work.
     fn work_in_each_exercise(&self) -> Vec<ExerciseWork> {
         let outdated = self.outdated_attempts.iter().into_group_map_by(|attempt| &attempt.page);
         let titles: BTreeSet<&String> = chain!(

@@ -616,7 +616,8 @@ impl App {
         Ok(self.handle_input(|app| {
             let reminder = session.free_play().and_then(unsafe_settings_reminder);
             app.close_all_and_open(session);
-            // The user may have meant to resume a newer run than this one.
+            // Mention any unreadable runs, because one of them may be the run that the user meant
+            // to resume.
             let unreadable_runs =
                 app.workspace.library().unreadable_runs_notice().filter(|_| has_exclusive_access);
             Ok(error.map(|error| error.to_string()).or(reminder).or(unreadable_runs).into())
