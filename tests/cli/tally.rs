@@ -157,7 +157,9 @@ fn lessons_are_in_course_order_and_a_changed_title_does_not_split_a_row() {
     let expected = ordered.map(|id| [format!("{id}/2"), format!("{id}/10")]).concat();
     assert_eq!(rows.collect_vec(), expected);
     assert!(
-        output.contains("roles/2: Elect (nobody tried it)\n                 3  skipped"),
+        output.contains(
+            "2: Elect, also titled \"Ellect\" (nobody tried it)\n                 3  skipped"
+        ),
         "{output}"
     );
 }
