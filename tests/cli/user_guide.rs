@@ -374,11 +374,13 @@ fn no_link_is_dead_in_the_guide_of_a_release() {
 }
 
 #[test]
-fn index_lists_every_page_of_the_guide() {
-    let links = local_links(Path::new("docs/README.md"));
-    for page in guide_pages() {
-        let is_listed = links.iter().any(|link| page.ends_with(link));
-        assert!(is_listed || page.ends_with("README.md"), "{}", page.display());
+fn index_and_readme_list_every_page_of_the_guide() {
+    for index in ["docs/README.md", "README.md"] {
+        let links = local_links(Path::new(index));
+        for page in guide_pages() {
+            let is_listed = links.iter().any(|link| page.ends_with(link));
+            assert!(is_listed || page.ends_with("README.md"), "{index}: {}", page.display());
+        }
     }
 }
 
