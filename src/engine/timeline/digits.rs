@@ -9,13 +9,13 @@
 
 use std::sync::Arc;
 
-use rustc_hash::FxHashMap;
+use itertools::{Itertools, chain};
 
 use crate::engine::protocol::{Ballot, MessageKind, ProcessId};
 use crate::engine::sim::Envelope;
 
 /// Identifies a bundle by what its messages have in common.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Bundle {
     sender_and_receiver: [ProcessId; 2],
     kind: MessageKind,
@@ -34,6 +34,23 @@ impl Bundle {
             ballots: [message.ballot(), message.request_ballot()],
         })
     }
+}
+
+/// The position of a message in the order of sending. Older messages sort first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub(super) struct SendOrder {
+    /// The step that sent the message.
+    pub(super) step: u32,
+    /// The message's position among the messages of that step.
+    pub(super) index: u32,
+}
+
+/// A deliverable message that may get a digit.
+pub(super) struct Candidate<'a> {
+    pub(super) envelope: &'a Arc<Envelope>,
+    pub(super) order: SendOrder,
+    /// Whether the latest step sent the message.
+    pub(super) is_new: bool,
 }
 
 /// The message that each of the keys 1 to 9 delivers.
@@ -63,17 +80,28 @@ impl Digits {
         self.envelopes.each_ref().map(Option::as_deref)
     }
 
-    /// Reassigns the digits after a step. `messages` lists the deliverable messages, oldest first,
-    /// as `(envelope, is_new)`. A message is new if that step sent it.
-    pub(super) fn update(&mut self, mut messages: Vec<(&Arc<Envelope>, bool)>) {
-        self.retain_eligible(&mut messages);
-        let is_eligible = |owner: &Arc<Envelope>| messages.iter().any(|(other, _)| *other == owner);
-        for index in 0..self.envelopes.len() {
-            if let Some(old_owner) = self.envelopes[index].take_if(|owner| !is_eligible(owner)) {
-                self.envelopes[index] = self.successor_of(&old_owner, &messages);
+    /// Reassigns the digits after a step. `bundles` lists the deliverable messages of each bundle,
+    /// oldest first. The messages that belong to no bundle are listed under `None`.
+    pub(super) fn update<'a>(
+        &mut self,
+        bundles: impl Iterator<Item = (Option<Bundle>, impl Iterator<Item = Candidate<'a>>)>,
+    ) {
+        let mut eligible = Vec::new();
+        for (bundle, messages) in bundles {
+            match bundle {
+                Some(_) => eligible.extend(self.eligible_in_bundle(messages)),
+                None => eligible.extend(messages),
             }
         }
-        for (envelope, _) in messages {
+        eligible.sort_by_key(|message| message.order);
+        let is_eligible =
+            |owner: &Arc<Envelope>| eligible.iter().any(|message| message.envelope == owner);
+        for index in 0..self.envelopes.len() {
+            if let Some(old_owner) = self.envelopes[index].take_if(|owner| !is_eligible(owner)) {
+                self.envelopes[index] = self.successor_of(&old_owner, &eligible);
+            }
+        }
+        for Candidate { envelope, .. } in eligible {
             let Some(free) = self.envelopes.iter().position(Option::is_none) else {
                 return;
             };
@@ -87,43 +115,30 @@ impl Digits {
         self.of(envelope).is_some()
     }
 
-    /// Keeps only the `messages` that may have a digit of their own.
-    fn retain_eligible(&self, messages: &mut Vec<(&Arc<Envelope>, bool)>) {
-        let mut is_eligible = vec![true; messages.len()];
-        let mut bundles = FxHashMap::default();
-        for (index, &(envelope, is_new)) in messages.iter().enumerate() {
-            let Some(bundle) = Bundle::of(envelope) else {
-                continue;
-            };
-            let (size, index_of_second) = bundles.entry(bundle).or_insert((0, 0));
-            *size += 1;
-            match *size {
-                1 => {}
-                2 => {
-                    *index_of_second = index;
-                    is_eligible[index] = is_new || self.has_digit(envelope);
-                }
-                _ => (is_eligible[*index_of_second], is_eligible[index]) = (false, false),
-            }
-        }
-        let mut is_eligible = is_eligible.into_iter();
-        messages.retain(|_| is_eligible.next() == Some(true));
+    /// Returns the messages of one bundle that may have a digit of their own.
+    fn eligible_in_bundle<'a>(
+        &self,
+        mut oldest_first: impl Iterator<Item = Candidate<'a>>,
+    ) -> impl Iterator<Item = Candidate<'a>> {
+        let first = oldest_first.next();
+        let only_other = oldest_first.exactly_one().ok();
+        chain(first, only_other.filter(|second| second.is_new || self.has_digit(second.envelope)))
     }
 
     /// Returns the message that takes over the digit of `old_owner`.
     fn successor_of(
         &self,
         old_owner: &Envelope,
-        messages: &[(&Arc<Envelope>, bool)],
+        messages: &[Candidate<'_>],
     ) -> Option<Arc<Envelope>> {
         let bundle = Bundle::of(old_owner);
         // `messages` is sorted oldest first, and the reply has only just been sent. The search
         // therefore finds the bundle's next message, if there is one, before it reaches the reply.
-        let (successor, _) = messages.iter().find(|&&(envelope, is_new)| {
+        let successor = messages.iter().find(|&&Candidate { envelope, is_new, .. }| {
             let is_same_bundle = bundle.is_some() && Bundle::of(envelope) == bundle;
             let is_reply = is_new && (envelope.from, envelope.to) == (old_owner.to, old_owner.from);
             (is_same_bundle || is_reply) && !self.has_digit(envelope)
         })?;
-        Some(Arc::clone(successor))
+        Some(Arc::clone(successor.envelope))
     }
 }

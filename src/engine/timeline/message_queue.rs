@@ -11,7 +11,7 @@ use imbl::OrdMap;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-use super::digits::Digits;
+use super::digits::{Bundle, Candidate, Digits, SendOrder};
 use super::rows::LabelRows;
 use crate::engine::protocol::{Message, OnPreempted, ProcessId};
 use crate::engine::sim::{Action, Envelope, Step, World, in_order_to_ask};
@@ -28,8 +28,9 @@ pub struct InFlightMessage<'a> {
 /// The distinct messages in flight.
 #[derive(Clone, Debug, Default)]
 pub(super) struct MessageQueue {
-    /// Keyed by the step that sent the message, and by its order within that step.
-    messages: OrdMap<(u32, usize), Arc<Envelope>>,
+    /// Sorted by [bundle](super::digits), and oldest first within each bundle. In a duel, most
+    /// messages wait in a few long bundles. This order lets a step skip them without reading them.
+    messages: OrdMap<(Option<Bundle>, SendOrder), Arc<Envelope>>,
     /// The [digits](super::digits) of the messages.
     pub(super) digits: Digits,
     /// The row on screen of each message that has a digit.
@@ -120,38 +121,47 @@ impl MessageQueue {
         step: &Step,
         is_shown: impl Fn(&Envelope) -> bool,
     ) -> Self {
-        let world = &step.after.world;
-        let acted_on_message = step.action.envelope();
-        let was_in_flight = |envelope: &&Envelope| step.before.world.network().contains(envelope);
-        let resent: BTreeSet<_> = step.messages_put_in_flight().filter(was_in_flight).collect();
+        let (before, after) = (step.before.world.network(), step.after.world.network());
         // Looking up every message in the network is slow, and only a machine that loses its memory
         // can remove messages that the action doesn't name.
         let erases_memory =
             matches!(step.action, Action::Crash(_) | Action::Restart(_) | Action::Wipe(_));
-        let mut next = self.clone();
-        for (key, envelope) in &self.messages {
-            let envelope = &**envelope;
-            let may_be_gone = erases_memory || acted_on_message == Some(envelope);
-            let is_gone = may_be_gone && !world.network().contains(envelope);
-            if is_gone || resent.contains(envelope) {
-                next.messages.remove(key);
+        let may_be_gone = if erases_memory {
+            before.messages_with_copy_counts().map(|(envelope, _)| envelope).collect()
+        } else {
+            Vec::from_iter(step.action.envelope())
+        };
+        let gone = may_be_gone.into_iter().filter(|envelope| !after.contains(envelope));
+        let resent = step.messages_put_in_flight().filter(|envelope| before.contains(envelope));
+        let mut next = self.without(&gone.chain(resent).collect());
+        next.push_messages(number, step.messages_put_in_flight());
+        next.update_digits(&step.after.world, is_shown, |order| order.step == number);
+        next
+    }
+
+    /// Returns a copy of the queue that lacks the `removed` messages.
+    fn without(&self, removed: &BTreeSet<&Envelope>) -> Self {
+        let bundles: BTreeSet<_> = removed.iter().copied().map(Bundle::of).collect();
+        let mut queue = self.clone();
+        for bundle in bundles {
+            let matches = self
+                .messages
+                .range((bundle, SendOrder::default())..)
+                .take_while(|((other, _), _)| *other == bundle)
+                .filter(|(_, envelope)| removed.contains(envelope.as_ref()));
+            // A step usually removes one of the oldest messages, so stop once all have been found.
+            for (key, _) in matches.take(removed.len()) {
+                queue.messages.remove(key);
             }
         }
-        next.push_messages(number, step.messages_put_in_flight());
-        let deliverable = next
-            .messages
-            .iter()
-            .filter(|(_, envelope)| is_shown(envelope) && !world.is_held(envelope))
-            .map(|((sent_at_step, _), envelope)| (envelope, *sent_at_step == number));
-        next.digits.update(deliverable.collect());
-        next.rows = self.rows.updated_for(&next.digits);
-        next
+        queue
     }
 
     pub(super) fn oldest_first(&self) -> impl DoubleEndedIterator<Item = InFlightMessage<'_>> {
         self.messages
             .iter()
-            .map(|(&(sent_at_step, _), envelope)| InFlightMessage { envelope, sent_at_step })
+            .sorted_by_key(|((_, order), _)| order)
+            .map(|((_, order), envelope)| InFlightMessage { envelope, sent_at_step: order.step })
     }
 
     /// Returns the oldest deliverable message of the most urgent [`LinkPriority`]. Messages to or
@@ -159,8 +169,10 @@ impl MessageQueue {
     /// come last. The `p1a` messages of one broadcast may be delivered out of order: see
     /// [`next_p1a_of_oldest_broadcast`].
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
-        let deliverable =
-            self.messages.values().map(Arc::as_ref).filter(|envelope| !world.is_held(envelope));
+        let deliverable = self
+            .oldest_first()
+            .map(|sent| sent.envelope)
+            .filter(|envelope| !world.is_held(envelope));
         // Compute each link's priority only once. It depends on all of the link's messages, and
         // there may be hundreds of them.
         let mut priorities = FxHashMap::default();
@@ -175,31 +187,44 @@ impl MessageQueue {
 
     fn push_messages<'a>(&mut self, step: u32, sent: impl Iterator<Item = &'a Envelope>) {
         let mut seen = BTreeSet::new();
-        for (index, envelope) in sent.filter(|envelope| seen.insert(*envelope)).enumerate() {
-            let envelope = Arc::new(envelope.clone());
-            self.messages.insert((step, index), envelope);
+        for (index, envelope) in (0..).zip(sent.filter(|envelope| seen.insert(*envelope))) {
+            let key = (Bundle::of(envelope), SendOrder { step, index });
+            self.messages.insert(key, Arc::new(envelope.clone()));
         }
     }
 
     /// Gives an unused digit to each deliverable message that should have one but doesn't.
     pub(super) fn assign_free_digits(&mut self, world: &World) {
-        let deliverable = self.messages.values().filter(|envelope| !world.is_held(envelope));
-        let is_new = false;
-        self.digits.update(deliverable.map(|envelope| (envelope, is_new)).collect());
-        self.rows = self.rows.updated_for(&self.digits);
+        self.update_digits(world, |_| true, |_| false);
     }
 
     /// Clears all digits, and assigns new ones to the deliverable messages that satisfy `is_shown`.
     /// The oldest message gets digit 1.
     pub(super) fn reassign_digits(&mut self, world: &World, is_shown: impl Fn(&Envelope) -> bool) {
-        let deliverable = self
-            .messages
-            .values()
-            .filter(|envelope| is_shown(envelope) && !world.is_held(envelope));
-        self.digits = Digits::default();
-        let is_new = true;
-        self.digits.update(deliverable.map(|envelope| (envelope, is_new)).collect());
-        self.rows = LabelRows::default().updated_for(&self.digits);
+        (self.digits, self.rows) = Default::default();
+        self.update_digits(world, is_shown, |_| true);
+    }
+
+    /// Updates the digits and their rows. Only deliverable messages that satisfy `is_shown` get a
+    /// digit. `is_new` says which messages count as just sent.
+    fn update_digits(
+        &mut self,
+        world: &World,
+        is_shown: impl Fn(&Envelope) -> bool,
+        is_new: impl Fn(SendOrder) -> bool,
+    ) {
+        let bundles = self.messages.iter().chunk_by(|((bundle, _), _)| bundle);
+        self.digits.update(bundles.into_iter().map(|(bundle, messages)| {
+            let candidates = messages
+                .filter(|(_, envelope)| is_shown(envelope) && !world.is_held(envelope))
+                .map(|(&(_, order), envelope)| Candidate {
+                    envelope,
+                    order,
+                    is_new: is_new(order),
+                });
+            (*bundle, candidates)
+        }));
+        self.rows = self.rows.updated_for(&self.digits);
     }
 }
 
