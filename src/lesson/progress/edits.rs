@@ -1,9 +1,10 @@
 //! Keeps a student's work with its exercise when the lesson is edited.
 //!
 //! An *exercise* is a question or a task. Work is saved under the exercise's title, along with the
-//! exercise's [contents](ExerciseContents). After an edit, the [`RULES`] decide which exercise in
-//! the new version is the one that the student worked on. The rules never guess from similar
-//! wording, because "A slow p1a" and "A slow p2a" differ only as much as a typo does.
+//! exercise's [contents](ExerciseContents). After an edit, the rules in [`take_pairs_after_edit`]
+//! decide which exercise in the new version is the one that the student worked on. The rules never
+//! guess from similar wording, because "A slow p1a" and "A slow p2a" differ only as much as a typo
+//! does.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -119,27 +120,53 @@ impl ExerciseWork {
 }
 
 /// Says whether some saved work may belong to the exercise with the given title and contents.
-type Rule = fn(&ExerciseWork, &str, &ExerciseContents) -> bool;
+type Rule<'a> = &'a dyn Fn(&ExerciseWork, &str, &ExerciseContents) -> bool;
 
-const IS_UNCHANGED: Rule =
-    |work, title, contents| work.title == title && work.contents.as_ref() == Some(contents);
+fn is_unchanged(work: &ExerciseWork, title: &str, contents: &ExerciseContents) -> bool {
+    work.title == title && work.contents.as_ref() == Some(contents)
+}
 
-/// The rules that pair saved work with exercises, in the order in which they are tried. The title
-/// comes last, because another exercise may now have it, as happens when "Question 1" and
-/// "Question 2" are renumbered.
-const RULES: [Rule; 4] = [
-    IS_UNCHANGED,
-    // Only the title has changed.
-    |work, _, contents| work.contents.as_ref() == Some(contents),
-    // Only the page's `say`, and perhaps its title, has changed.
-    |work, _, contents| {
-        work.contents.as_ref().is_some_and(|old| old.is_equal_except_for_text(contents))
-    },
-    // The exercise has been edited, but keeps its title and part of its contents.
-    |work, title, contents| {
-        work.title == title && work.contents.as_ref().is_none_or(|old| old.has_part_of(contents))
-    },
-];
+/// Pairs `works` with `exercises`, as [`take_pairs`] does. `versions` are all of the lesson's
+/// exercises before and after the edit.
+///
+/// The rule that relies mainly on the title comes last, because another exercise may now have that
+/// title. That happens when "Question 1" and "Question 2" are renumbered.
+fn take_pairs_after_edit<'a>(
+    works: &mut Vec<ExerciseWork>,
+    exercises: &mut Unpaired<'a>,
+    versions: [&ExercisesByTitle; 2],
+) -> Vec<(&'a String, ExerciseWork)> {
+    // If several pages ask "True or false?", only their `say` tells them apart.
+    let is_asked_twice = |contents: &ExerciseContents| {
+        versions.iter().any(|version| {
+            let mut same =
+                version.values().filter(|other| other.is_equal_except_for_text(contents));
+            same.nth(1).is_some()
+        })
+    };
+    let rules: [Rule<'_>; 5] = [
+        &is_unchanged,
+        // Only the title has changed.
+        &|work, _, contents| work.contents.as_ref() == Some(contents),
+        // The exercise has been edited, but keeps its title, its `say` and part of its contents.
+        &|work, title, contents| {
+            let old = work.contents.as_ref().filter(|old| !old.say.is_empty());
+            work.title == title
+                && old.is_some_and(|old| old.say == contents.say && old.has_part_of(contents))
+        },
+        // Only the page's `say`, and perhaps its title, has changed.
+        &|work, _, contents| {
+            work.contents.as_ref().is_some_and(|old| old.is_equal_except_for_text(contents))
+                && !is_asked_twice(contents)
+        },
+        // The exercise has been edited, but keeps its title and part of its contents.
+        &|work, title, contents| {
+            work.title == title
+                && work.contents.as_ref().is_none_or(|old| old.has_part_of(contents))
+        },
+    ];
+    take_pairs(works, exercises, &rules)
+}
 
 impl LessonProgress {
     /// Returns this progress for the version of the lesson that has `exercises`. Each piece of work
@@ -150,13 +177,14 @@ impl LessonProgress {
         let mut unpaired: Unpaired<'_> = exercises.iter().collect();
         let mut current = self.work_in_each_exercise();
         let mut earlier = self.set_aside.iter().cloned().collect();
-        let mut pairs = take_pairs(&mut current, &mut unpaired, &RULES);
-        pairs.extend(take_pairs(&mut earlier, &mut unpaired, &RULES));
+        let versions = [&self.exercises, exercises];
+        let mut pairs = take_pairs_after_edit(&mut current, &mut unpaired, versions);
+        pairs.extend(take_pairs_after_edit(&mut earlier, &mut unpaired, versions));
         // Restore set-aside work to an unchanged exercise that was paired only with an empty entry.
         // That happens if the author undoes an edit over several versions of the lesson.
         let skipped = pairs.iter().filter(|(_, work)| work.is_empty());
         let mut skipped = skipped.map(|&(title, _)| (title, &exercises[title])).collect();
-        pairs.extend(take_pairs(&mut earlier, &mut skipped, &[IS_UNCHANGED]));
+        pairs.extend(take_pairs(&mut earlier, &mut skipped, &[&is_unchanged]));
 
         let mut matched = Self {
             lesson: self.lesson.clone(),
@@ -224,7 +252,7 @@ type Unpaired<'a> = BTreeMap<&'a String, &'a ExerciseContents>;
 fn take_pairs<'a>(
     works: &mut Vec<ExerciseWork>,
     exercises: &mut Unpaired<'a>,
-    rules: &[Rule],
+    rules: &[Rule<'_>],
 ) -> Vec<(&'a String, ExerciseWork)> {
     let mut pairs = Vec::new();
     for &rule in rules {
@@ -241,7 +269,7 @@ fn take_pairs<'a>(
 fn unique_pairs<'a>(
     works: &[ExerciseWork],
     exercises: &Unpaired<'a>,
-    rule: Rule,
+    rule: Rule<'_>,
 ) -> Vec<(usize, &'a String)> {
     let mut pairs: Vec<(usize, &String)> = works
         .iter()

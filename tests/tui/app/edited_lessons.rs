@@ -143,6 +143,23 @@ fn answer_never_goes_to_a_question_that_only_looks_like_its_own() {
 }
 
 #[test]
+fn answer_stays_with_its_statement_in_a_true_or_false_quiz() {
+    let [safe, live, fair] =
+        ["safe", "live", "fair"].map(|word| format!(r#"say: "It is {word}.","#));
+    let answer_first = |questions| Tui::lesson(&quiz(questions)).press("1").saved_progress();
+    let (alone, together) = (
+        [("Safety", safe.as_str(), "True?")],
+        [("Safety", safe.as_str(), "True?"), ("Liveness", &live, "True?")],
+    );
+    let reworded = quiz(&[("Safety", &safe, "Is that true?"), together[1]]);
+    assert_eq!(outcomes(&answer_first(&alone), &reworded), [RIGHT, SKIPPED]);
+    let replaced = quiz(&[("Fairness", &fair, "True?"), together[1]]);
+    assert_eq!(outcomes(&answer_first(&together), &replaced), [SKIPPED, SKIPPED]);
+    let retitled = quiz(&[("Agreement", &safe, "True?"), together[1]]);
+    assert_eq!(outcomes(&answer_first(&together), &retitled), [RIGHT, SKIPPED]);
+}
+
+#[test]
 fn progress_without_a_record_of_its_exercises_gains_one_when_it_is_opened() {
     let mut older = finished_week_5();
     older.exercises.clear();
