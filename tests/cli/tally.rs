@@ -134,8 +134,14 @@ fn results_count_even_if_a_form_has_removed_their_line_breaks() {
 #[test]
 fn color_codes_in_a_copy_of_a_terminal_do_not_change_the_tally() {
     let class = class().concat();
-    let colored = class.lines().map(|line| format!("\x1b[1;32m{line}\x1b[0m\n"));
+    let colored = class.lines().map(|line| format!("\x1b[1;32m\x1b[K{line}\x1b[0m\x1b[K\n"));
     assert_eq!(tally(colored.collect::<String>()), tally(class));
+}
+
+#[test]
+fn result_counts_once_if_a_spreadsheet_repeats_it_in_an_attribute() {
+    let line = "a/1, skipped: Title";
+    assert_eq!(tally(format!(r#"<td title="{line}">{line}</td>"#)), tally(line));
 }
 
 #[test]

@@ -81,8 +81,9 @@ impl ExerciseCounts {
         (tried - count(ExerciseOutcome::Right) - count(ExerciseOutcome::SolvedAlone), tried)
     }
 
-    /// Returns the most common title. Another title is named too, unless wrapping or a signature
-    /// explains the difference, because the lines may then come from different exercises.
+    /// Returns the most common title. If there is another title, it is named too, because the lines
+    /// may come from different exercises. Two titles count as the same if one begins with the
+    /// other, because wrapping can shorten a title and a signature can lengthen it.
     fn describe_titles(&self) -> String {
         // Wrapping can only shorten a title, so the longer title wins a tie.
         let by_count = |(title, count): &(&String, &usize)| Reverse((**count, title.len()));

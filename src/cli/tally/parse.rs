@@ -54,13 +54,14 @@ fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
 }
 
 /// Removes a terminal's color codes, such as `ESC [32m`, which would otherwise join a lesson's id.
+/// Also removes the code `ESC [K`, which `grep` writes after each of them.
 fn without_color_codes(text: &str) -> String {
     let mut pieces = text.split("\x1b[");
     let first = pieces.next();
     let after_codes = pieces.map(|piece| {
         let after_numbers =
             piece.trim_start_matches(|char: char| char.is_ascii_digit() || char == ';');
-        after_numbers.strip_prefix('m').unwrap_or(piece)
+        after_numbers.strip_prefix(['m', 'K']).unwrap_or(piece)
     });
     first.into_iter().chain(after_codes).collect()
 }
@@ -72,7 +73,11 @@ fn plain_text(text: &str) -> String {
     for piece in pieces {
         // A result contains no `<`, but a student's comment may, as in "b<ballot_num". What follows
         // is then no tag, and may hold the results of other students.
-        let tag = piece.split_once('>').filter(|(tag, _)| lines_in_plain_text(tag).is_empty());
+        let tag = piece.split_once('>').filter(|(tag, _)| {
+            // A real tag can have a result too, because an attribute may repeat a cell's text.
+            let before_attributes = tag.split_once("=\"").map_or(*tag, |(before, _)| before);
+            lines_in_plain_text(before_attributes).is_empty()
+        });
         without_tags.extend(["\n", tag.map_or(piece, |(_, after_tag)| after_tag)]);
     }
     let mut decoded = html_escape::decode_html_entities(&without_tags).into_owned();
