@@ -37,7 +37,7 @@ const ROWS: &[(&str, &str, &[&str])] = &[
     ("A run | Steps of one", "src/engine/syntax/action_script.rs", &["const MAX_DELIVER_ALL_STEPS", "="]),
     ("A run | Seconds in a timetable", "src/engine/timeline/timetable.rs", &["const MAX_TIMETABLE_TIME", "from_secs"]),
     ("A run | Seconds in a timing", "src/engine/sim/timed/settings.rs", &["const MAX_DURATION", "from_secs"]),
-    ("A file | Size", "src/cli/file_io/read.rs", &["const MAX_FILE_MEGABYTES", "="]),
+    ("A file | Size", "src/cli/file_io/read.rs", &["const MAX_FILE_MEBIBYTES", "="]),
     ("A file | Steps", RUN_SIZE, &["const MAX_PER_FILE", "steps:"]),
     ("A file | Events", RUN_SIZE, &["const MAX_PER_FILE", "events:"]),
     ("A file | Messages", RUN_SIZE, &["const MAX_PER_FILE", "messages_in_flight:"]),
@@ -167,6 +167,14 @@ fn file_past_a_limit_is_refused_with_that_limit() {
         assert!(result.err.contains(limit), "{limit}: {result:?}");
         assert_eq!(result.code, Some(2));
     }
+}
+
+#[test]
+fn lesson_can_plot_four_long_duels() {
+    let timetable = r#"["at 120s with timeout=100 back-off=at-once: elect L0", "at 138s"]"#;
+    let plot =
+        format!(r#"timed: (cluster: (clients: 2), parts: [(say: "a", timetable: {timetable})])"#);
+    parse_and_validate("x.ron", &lesson(4, &plot)).unwrap();
 }
 
 #[test]

@@ -10,8 +10,8 @@ use encoding_rs_io::DecodeReaderBytesBuilder;
 use super::path::{display_path, file_error, is_stdio};
 use crate::engine::syntax::{FileError, TextPosition};
 
-const MAX_FILE_MEGABYTES: u64 = 64;
-const MAX_FILE_BYTES: u64 = MAX_FILE_MEGABYTES << 20;
+const MAX_FILE_MEBIBYTES: u64 = 64;
+const MAX_FILE_BYTES: u64 = MAX_FILE_MEBIBYTES << 20;
 
 /// Opens a file for reading, or standard input if `path` is `-`.
 ///
@@ -28,7 +28,7 @@ pub(crate) fn open_file_or_stdin(path: &Path) -> io::Result<Box<dyn BufRead>> {
 ///
 /// # Errors
 ///
-/// Fails if the file can't be read, is larger than 64 MB, or is in neither UTF-8 nor UTF-16.
+/// Fails if the file can't be read, is larger than 64 MiB, or is in neither UTF-8 nor UTF-16.
 pub(crate) fn read_text(path: &Path) -> Result<String, FileError> {
     read_text_or_io_error(path).map_err(|error| file_error(path, &error))?
 }
@@ -41,7 +41,7 @@ pub(crate) fn read_text_or_io_error(path: &Path) -> io::Result<Result<String, Fi
     // Reading stops just past the limit, so that an endless input can't exhaust memory.
     open_file_or_stdin(path)?.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
-        let message = format!("the file is too large: the limit is {MAX_FILE_MEGABYTES} MB");
+        let message = format!("the file is too large: the limit is {MAX_FILE_MEBIBYTES} MiB");
         return Ok(Err(FileError::new(&name, None, message)));
     }
     Ok(String::from_utf8(bytes).map_err(|error| {

@@ -166,10 +166,22 @@ impl SizeMeter {
 
     /// Counts a new step of the run.
     pub(crate) fn add_step(&mut self, step: RunSize) {
+        self.grow(step, step);
+    }
+
+    /// Counts a new step that is simulated but not recorded. Messages in flight hardly slow such a
+    /// step down, so only a quarter of them count against the file's budget. That leaves room for a
+    /// lesson that plots several long duels.
+    pub(crate) fn add_unrecorded_step(&mut self, step: RunSize) {
+        self.grow(step, RunSize { messages_in_flight: step.messages_in_flight / 4, ..step });
+    }
+
+    /// Adds `step` to the run's size, and counts `work` against the file's budget.
+    fn grow(&mut self, step: RunSize, work: RunSize) {
         self.size = self.size.combine(step, usize::saturating_add);
         self.largest_step = self.largest_step.combine(step, usize::max);
         // This can't fail if `check_room` has allowed the step.
-        _ = self.spend(step);
+        _ = self.spend(work);
     }
 
     /// Counts work that doesn't make the run larger, such as repeating a recorded step. Fails only

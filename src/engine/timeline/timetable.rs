@@ -233,7 +233,7 @@ impl TimedRun for UnrecordedRun {
     fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
         self.meter.check_room()?;
         let events = self.simulation.apply_at(time, &action)?;
-        self.meter.add_step(RunSize::of_step(&events, &self.state().world));
+        self.meter.add_unrecorded_step(RunSize::of_step(&events, &self.state().world));
         Ok(())
     }
 
