@@ -1,10 +1,9 @@
 //! Keeps a student's work with its exercise when the lesson is edited.
 //!
 //! An *exercise* is a question or a task. Work is saved under the exercise's title, along with the
-//! exercise's [contents](ExerciseContents). After an edit, the rules in [`take_pairs_after_edit`]
-//! decide which exercise in the new version is the one that the student worked on. The rules never
-//! guess from similar wording, because "A slow p1a" and "A slow p2a" differ only as much as a typo
-//! does.
+//! exercise's [contents](ExerciseContents). After an edit, [`take_pairs_after_edit`] decides which
+//! exercise in the new version is the one that the student worked on. It never guesses from similar
+//! wording, because "A slow p1a" and "A slow p2a" differ only as much as a typo does.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -77,7 +76,7 @@ impl ExerciseContents {
         Some(Self { say: page.say.to_string(), setup, kind })
     }
 
-    fn is_equal_except_for_text(&self, other: &Self) -> bool {
+    fn is_equal_except_for_say(&self, other: &Self) -> bool {
         self.setup == other.setup && self.kind == other.kind
     }
 
@@ -117,56 +116,39 @@ impl ExerciseWork {
             self.solution.is_some() || self.attempt.is_some() || !self.outdated_attempts.is_empty();
         !has_steps && self.answer.is_none() && self.help.is_none()
     }
+
+    /// Returns `true` if the student saw these `contents`, perhaps with another `say`.
+    fn matches_except_for_say(&self, contents: &ExerciseContents) -> bool {
+        self.contents.as_ref().is_some_and(|old| old.is_equal_except_for_say(contents))
+    }
 }
 
 /// Says whether some saved work may belong to the exercise with the given title and contents.
-type Rule<'a> = &'a dyn Fn(&ExerciseWork, &str, &ExerciseContents) -> bool;
+type Rule = fn(&ExerciseWork, &str, &ExerciseContents) -> bool;
 
-fn is_unchanged(work: &ExerciseWork, title: &str, contents: &ExerciseContents) -> bool {
-    work.title == title && work.contents.as_ref() == Some(contents)
-}
+/// The title and the contents are unchanged. Work from version 0.1.0 needs only the same title.
+const IS_UNCHANGED: Rule = |work, title, contents| {
+    work.title == title && work.contents.as_ref().is_none_or(|old| old == contents)
+};
 
-/// Pairs `works` with `exercises`, as [`take_pairs`] does. `versions` are all of the lesson's
-/// exercises before and after the edit.
-///
-/// The rule that relies mainly on the title comes last, because another exercise may now have that
-/// title. That happens when "Question 1" and "Question 2" are renumbered.
-fn take_pairs_after_edit<'a>(
-    works: &mut Vec<ExerciseWork>,
-    exercises: &mut Unpaired<'a>,
-    versions: [&ExercisesByTitle; 2],
-) -> Vec<(&'a String, ExerciseWork)> {
-    // If several pages ask "True or false?", only their `say` tells them apart.
-    let is_asked_twice = |contents: &ExerciseContents| {
-        versions.iter().any(|version| {
-            let mut same =
-                version.values().filter(|other| other.is_equal_except_for_text(contents));
-            same.nth(1).is_some()
-        })
-    };
-    let rules: [Rule<'_>; 5] = [
-        &is_unchanged,
-        // Only the title has changed.
-        &|work, _, contents| work.contents.as_ref() == Some(contents),
-        // The exercise has been edited, but keeps its title, its `say` and part of its contents.
-        &|work, title, contents| {
-            let old = work.contents.as_ref().filter(|old| !old.say.is_empty());
-            work.title == title
-                && old.is_some_and(|old| old.say == contents.say && old.has_part_of(contents))
-        },
-        // Only the page's `say`, and perhaps its title, has changed.
-        &|work, _, contents| {
-            work.contents.as_ref().is_some_and(|old| old.is_equal_except_for_text(contents))
-                && !is_asked_twice(contents)
-        },
-        // The exercise has been edited, but keeps its title and part of its contents.
-        &|work, title, contents| {
-            work.title == title
-                && work.contents.as_ref().is_none_or(|old| old.has_part_of(contents))
-        },
-    ];
-    take_pairs(works, exercises, &rules)
-}
+/// The rules for an exercise that is unchanged, or has only a new title or only a new `say`. They
+/// are tried in this order.
+const SIMPLE_EDITS: [Rule; 3] = [
+    IS_UNCHANGED,
+    // Only the title has changed.
+    |work, _, contents| work.contents.as_ref() == Some(contents),
+    // Only the page's `say` has changed.
+    |work, title, contents| work.title == title && work.matches_except_for_say(contents),
+];
+
+/// After any other edit, work may belong to an exercise with the same contents apart from its
+/// `say`, or to one that keeps the title and part of the contents. If those are two different
+/// exercises, as can happen when "Question 1" and "Question 2" are renumbered, neither gets the
+/// work.
+const OTHER_EDITS: Rule = |work, title, contents| {
+    let keeps_a_part = || work.contents.as_ref().is_some_and(|old| old.has_part_of(contents));
+    work.matches_except_for_say(contents) || work.title == title && keeps_a_part()
+};
 
 impl LessonProgress {
     /// Returns this progress for the version of the lesson that has `exercises`. Each piece of work
@@ -184,7 +166,8 @@ impl LessonProgress {
         // That happens if the author undoes an edit over several versions of the lesson.
         let skipped = pairs.iter().filter(|(_, work)| work.is_empty());
         let mut skipped = skipped.map(|&(title, _)| (title, &exercises[title])).collect();
-        pairs.extend(take_pairs(&mut earlier, &mut skipped, &[&is_unchanged]));
+        let restored = unique_pairs(&earlier, &skipped, IS_UNCHANGED);
+        pairs.extend(take_pairs(&mut earlier, &mut skipped, restored));
 
         let mut matched = Self {
             lesson: self.lesson.clone(),
@@ -247,21 +230,45 @@ impl LessonProgress {
 /// The exercises that have no work paired with them yet, by title.
 type Unpaired<'a> = BTreeMap<&'a String, &'a ExerciseContents>;
 
-/// Applies each of `rules` in turn. Removes each pair that it finds from `works` and `exercises`,
-/// and returns the pairs as a title and its work.
+/// Pairs `works` with `exercises`, and removes the pairs from both. `versions` holds all of the
+/// lesson's exercises before and after the edit.
+fn take_pairs_after_edit<'a>(
+    works: &mut Vec<ExerciseWork>,
+    exercises: &mut Unpaired<'a>,
+    versions: [&ExercisesByTitle; 2],
+) -> Vec<(&'a String, ExerciseWork)> {
+    let mut pairs = Vec::new();
+    for rule in SIMPLE_EDITS {
+        let found = unique_pairs(works, exercises, rule);
+        pairs.extend(take_pairs(works, exercises, found));
+    }
+    // If several pages differ only in their `say`, as in a true-or-false quiz, then a page with a
+    // new title and a new `say` is a new exercise.
+    let is_one_of_several = |contents: &ExerciseContents| {
+        versions.iter().any(|version| {
+            version.values().filter(|other| other.is_equal_except_for_say(contents)).count() > 1
+        })
+    };
+    let mut found = unique_pairs(works, exercises, OTHER_EDITS);
+    found.retain(|&(index, title)| {
+        works[index].title == *title || !is_one_of_several(exercises[title])
+    });
+    pairs.extend(take_pairs(works, exercises, found));
+    pairs
+}
+
+/// Removes `pairs`, which come from [`unique_pairs`], from `works` and `exercises`. Returns each
+/// pair as a title and its work.
 fn take_pairs<'a>(
     works: &mut Vec<ExerciseWork>,
     exercises: &mut Unpaired<'a>,
-    rules: &[Rule<'_>],
+    pairs: Vec<(usize, &'a String)>,
 ) -> Vec<(&'a String, ExerciseWork)> {
-    let mut pairs = Vec::new();
-    for &rule in rules {
-        for (index, title) in unique_pairs(works, exercises, rule).into_iter().rev() {
-            exercises.remove(title);
-            pairs.push((title, works.remove(index)));
-        }
-    }
-    pairs
+    let take = |(index, title): (usize, &'a String)| {
+        exercises.remove(title);
+        (title, works.remove(index))
+    };
+    pairs.into_iter().rev().map(take).collect()
 }
 
 /// Returns the pairs that `rule` allows, each as an index into `works` and a title, ordered by
@@ -269,7 +276,7 @@ fn take_pairs<'a>(
 fn unique_pairs<'a>(
     works: &[ExerciseWork],
     exercises: &Unpaired<'a>,
-    rule: Rule<'_>,
+    rule: Rule,
 ) -> Vec<(usize, &'a String)> {
     let mut pairs: Vec<(usize, &String)> = works
         .iter()

@@ -131,8 +131,12 @@ fn answer_never_goes_to_a_question_that_only_looks_like_its_own() {
     let answered =
         Tui::lesson(&quiz(&[("Q1", "start: NewRun(),", "Safe?")])).press("1").saved_progress();
     let reworded = r#"start: NewRun(), say: "Look.","#;
-    let renumbered = quiz(&[("Q1", "start: NewRun(),", "Live?"), ("Q2", reworded, "Safe?")]);
-    assert_eq!(outcomes(&answered, &renumbered), [SKIPPED, RIGHT]);
+    assert_eq!(outcomes(&answered, &quiz(&[("Q2", reworded, "Safe?")])), [RIGHT]);
+    // With a new `say`, either page could be an edit of the old question.
+    for (fields, expected) in [("start: NewRun(),", RIGHT), (reworded, SKIPPED)] {
+        let renumbered = quiz(&[("Q1", "start: NewRun(),", "Live?"), ("Q2", fields, "Safe?")]);
+        assert_eq!(outcomes(&answered, &renumbered), [SKIPPED, expected]);
+    }
     for other_state in [
         "start: NewRun(cluster: (acceptors: 5)),",
         "start: NewRun(options: (bugs: [amnesia])),",
@@ -143,20 +147,24 @@ fn answer_never_goes_to_a_question_that_only_looks_like_its_own() {
 }
 
 #[test]
-fn answer_stays_with_its_statement_in_a_true_or_false_quiz() {
-    let [safe, live, fair] =
-        ["safe", "live", "fair"].map(|word| format!(r#"say: "It is {word}.","#));
-    let answer_first = |questions| Tui::lesson(&quiz(questions)).press("1").saved_progress();
-    let (alone, together) = (
-        [("Safety", safe.as_str(), "True?")],
-        [("Safety", safe.as_str(), "True?"), ("Liveness", &live, "True?")],
-    );
-    let reworded = quiz(&[("Safety", &safe, "Is that true?"), together[1]]);
-    assert_eq!(outcomes(&answer_first(&alone), &reworded), [RIGHT, SKIPPED]);
-    let replaced = quiz(&[("Fairness", &fair, "True?"), together[1]]);
-    assert_eq!(outcomes(&answer_first(&together), &replaced), [SKIPPED, SKIPPED]);
-    let retitled = quiz(&[("Agreement", &safe, "True?"), together[1]]);
-    assert_eq!(outcomes(&answer_first(&together), &retitled), [RIGHT, SKIPPED]);
+fn answer_never_goes_to_another_statement_of_a_true_or_false_quiz() {
+    let [typo, safe, live, fair] =
+        ["saef", "safe", "live", "fair"].map(|word| format!(r#"say: "It is {word}.","#));
+    let second = ("Q2", live.as_str(), "True?");
+    let answered =
+        Tui::lesson(&quiz(&[("Q1", &typo, "True?"), second])).press("1").saved_progress();
+    for (edited, right_page) in [
+        (vec![("Q1", safe.as_str(), "True?"), ("Q2", &fair, "True?")], Some(0)),
+        (vec![("Q1", &typo, "Is that true?"), second], Some(0)),
+        (vec![("Q1", &fair, "True?"), ("Q2", &typo, "True?"), ("Q3", &live, "True?")], Some(1)),
+        (vec![("Fairness", &fair, "True?"), second], None),
+        (vec![("Q1", &typo, "Is that true?"), second, ("Q3", &fair, "True?")], None),
+        (vec![("Q1", "", "Fair?"), ("Q2", &safe, "True?"), ("Q3", &live, "True?")], None),
+    ] {
+        let outcome = |index| if Some(index) == right_page { RIGHT } else { SKIPPED };
+        let expected = (0..edited.len()).map(outcome).collect_vec();
+        assert_eq!(outcomes(&answered, &quiz(&edited)), expected, "{edited:?}");
+    }
 }
 
 #[test]
@@ -165,6 +173,14 @@ fn progress_without_a_record_of_its_exercises_gains_one_when_it_is_opened() {
     older.exercises.clear();
     let saved = open(&week_5(&[]), &older).saved_progress();
     assert_eq!(outcomes(&saved, &week_5(FIX_TITLES)), [RIGHT, SOLVED]);
+}
+
+#[test]
+fn older_work_returns_when_its_title_does() {
+    let mut older = finished_week_5();
+    older.exercises.clear();
+    let saved = open(&week_5(FIX_TITLES), &older).saved_progress();
+    assert_eq!(outcomes(&saved, &week_5(&[])), [RIGHT, SOLVED]);
 }
 
 #[test]
