@@ -147,7 +147,7 @@ fn result_counts_once_if_a_spreadsheet_repeats_it_in_an_attribute() {
 #[test]
 fn other_cells_of_a_form_neither_hide_a_result_nor_join_an_answer() {
     let line = "a/1, wrong on the first try: Title (answered: A2)";
-    let cells = ["b<ballot_num", "Ann (she/her)", "L0 -> A1"];
+    let cells = ["b<ballot_num if cmd=\"x\"", "Ann (she/her)", "L0 -> A1"];
     let output = tally(cells.map(|cell| format!("{line}\t{cell}\n")).concat()).out;
     assert!(output.contains("Counted 3 results") && output.contains(" 3  A2\n"), "{output}");
 }

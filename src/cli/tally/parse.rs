@@ -54,7 +54,7 @@ fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
 }
 
 /// Removes a terminal's color codes, such as `ESC [32m`, which would otherwise join a lesson's id.
-/// Also removes the code `ESC [K`, which `grep` writes after each of them.
+/// Also removes the code `ESC [K`, which `grep` writes after each color code.
 fn without_color_codes(text: &str) -> String {
     let mut pieces = text.split("\x1b[");
     let first = pieces.next();
@@ -73,11 +73,7 @@ fn plain_text(text: &str) -> String {
     for piece in pieces {
         // A result contains no `<`, but a student's comment may, as in "b<ballot_num". What follows
         // is then no tag, and may hold the results of other students.
-        let tag = piece.split_once('>').filter(|(tag, _)| {
-            // A real tag can have a result too, because an attribute may repeat a cell's text.
-            let before_attributes = tag.split_once("=\"").map_or(*tag, |(before, _)| before);
-            lines_in_plain_text(before_attributes).is_empty()
-        });
+        let tag = piece.split_once('>').filter(|(tag, _)| !has_result_outside_attributes(tag));
         without_tags.extend(["\n", tag.map_or(piece, |(_, after_tag)| after_tag)]);
     }
     let mut decoded = html_escape::decode_html_entities(&without_tags).into_owned();
@@ -87,6 +83,15 @@ fn plain_text(text: &str) -> String {
     lines
         .map(|line| line.trim_start_matches(|char: char| char == '>' || char.is_whitespace()))
         .join("\n")
+}
+
+/// Returns `true` if `tag` has a result, other than in the value of an attribute. A spreadsheet may
+/// repeat a cell's text in such a value.
+fn has_result_outside_attributes(tag: &str) -> bool {
+    let mut pieces = tag.split("=\"");
+    let first = pieces.next();
+    let after_values = pieces.map(|piece| piece.split_once('"').map_or(piece, |(_, rest)| rest));
+    first.into_iter().chain(after_values).any(|text| !lines_in_plain_text(text).is_empty())
 }
 
 fn is_part_of_id(char: char) -> bool {
