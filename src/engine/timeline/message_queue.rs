@@ -29,7 +29,7 @@ pub struct InFlightMessage<'a> {
 #[derive(Clone, Debug, Default)]
 pub(super) struct MessageQueue {
     /// Sorted by [bundle](super::digits), and oldest first within each bundle. In a duel, most
-    /// messages wait in a few long bundles. This order lets a step skip them without reading them.
+    /// messages wait in a few long bundles, and only the three oldest of each affect the digits.
     messages: OrdMap<(Option<Bundle>, SendOrder), Arc<Envelope>>,
     /// The [digits](super::digits) of the messages.
     pub(super) digits: Digits,
