@@ -81,23 +81,11 @@ impl ExerciseCounts {
         (tried - count(ExerciseOutcome::Right) - count(ExerciseOutcome::SolvedAlone), tried)
     }
 
-    /// Returns the most common title. If there is another title, it is named too, because the lines
-    /// may come from different exercises. Two titles count as the same if one begins with the
-    /// other, because wrapping can shorten a title and a signature can lengthen it.
-    fn describe_titles(&self) -> String {
-        // Wrapping can only shorten a title, so the longer title wins a tie.
-        let by_count = |(title, count): &(&String, &usize)| Reverse((**count, title.len()));
-        let mut titles = self.titles.iter().sorted_by_key(by_count).map(|(title, _)| title);
-        let usual = titles.next().cloned().unwrap_or_default();
-        match titles.find(|other| !other.starts_with(&usual) && !usual.starts_with(*other)) {
-            Some(other) => format!("{usual}, also titled \"{other}\""),
-            None => usual,
-        }
-    }
-
     /// Writes the counts. `name` is the lesson's id and the page's number, as in `roles/6`.
     fn write(&self, f: &mut fmt::Formatter<'_>, name: &str) -> fmt::Result {
-        let title = self.describe_titles();
+        // Wrapping can only shorten a title, so the longer title wins a tie.
+        let title = self.titles.iter().max_by_key(|(title, count)| (**count, title.len()));
+        let title = title.map_or("", |(title, _)| title);
         let (bar, summary) = match self.trouble() {
             (_, 0) => (String::new(), "nobody tried it".to_owned()),
             (troubled, tried) => (

@@ -54,14 +54,13 @@ fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
 }
 
 /// Removes a terminal's color codes, such as `ESC [32m`, which would otherwise join a lesson's id.
-/// Also removes the code `ESC [K`, which `grep` writes after each color code.
 fn without_color_codes(text: &str) -> String {
     let mut pieces = text.split("\x1b[");
     let first = pieces.next();
     let after_codes = pieces.map(|piece| {
         let after_numbers =
             piece.trim_start_matches(|char: char| char.is_ascii_digit() || char == ';');
-        after_numbers.strip_prefix(['m', 'K']).unwrap_or(piece)
+        after_numbers.strip_prefix('m').unwrap_or(piece)
     });
     first.into_iter().chain(after_codes).collect()
 }
