@@ -1,4 +1,4 @@
-//! Checks that what users stored with the first release still opens, whole.
+//! Checks that what users stored with earlier releases still opens, whole.
 //!
 //! The other files in this folder are *frozen*. **Never edit or regenerate them.** If one of these
 //! tests fails, users' files would break in the same way, so change the code or add a migration.
@@ -9,10 +9,12 @@
 //! | `files/` | Runs and event logs that a user saved, exported or typed |
 //! | `links.txt`, `page-storage.json` | The web page's links and local storage |
 //! | `facts/` | The [facts] that commit b59cd49e found in each of those files |
+//! | `4d115ab0/` | What [that release](release_4d115ab0) added to the format, with its own `facts/` |
 //!
 //! `web/tests/format_1.rs` checks the web page's files.
 
 mod facts;
+mod release_4d115ab0;
 
 use std::fs;
 use std::path::{Path, PathBuf};
