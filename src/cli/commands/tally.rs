@@ -1,14 +1,13 @@
 //! `paxoscope tally PATH...`: counts the results that students have handed in.
 
-use std::io;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use itertools::Itertools;
-use walkdir::WalkDir;
+use walkdir::{DirEntry, WalkDir};
 
 use crate::cli::error::{CliError, EXIT_INVALID_INPUT};
-use crate::cli::file_io::{canonical_path, display_path, file_error, read_text};
+use crate::cli::file_io::{canonical_path, display_path};
 use crate::cli::output::{print, print_error};
 use crate::cli::tally::Tally;
 use crate::engine::syntax::FileError;
@@ -16,7 +15,7 @@ use crate::engine::wording::format_count;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// Text, CSV or HTML files, or folders of them; `-` reads standard input
+    /// Text, CSV, HTML or .eml files, or folders of them; `-` reads standard input
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
 }
@@ -28,7 +27,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let (mut result_count, mut file_count, mut notes) = (0, 0, String::new());
     // A file counts once, even if it is named twice or a link leads to it.
     for path in files.iter().unique_by(|path| canonical_path(path)) {
-        match read_text(path).map(|text| tally.add(&text)) {
+        match tally.add_file(path) {
             Ok(0) => notes += &format!("Found no result in {}\n", display_path(path)),
             Ok(count) => (result_count, file_count) = (result_count + count, file_count + 1),
             Err(error) => errors.push(error),
@@ -36,7 +35,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     }
     let results = format_count(result_count, "result", "results");
     let files = format_count(file_count, "file", "files");
-    print(&format!("{tally}Counted {results} in {files}.\n{notes}"))?;
+    print(&format!("{tally}Counted {results} in {files}.\n{notes}{}", tally.legend()))?;
     // The errors come last, so that a long tally doesn't push them off the screen.
     for error in &errors {
         print_error(&format!("not counted: {error}"));
@@ -46,15 +45,24 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 }
 
 /// Returns the files in the folder `path` and its subfolders, or `path` itself if it is no folder.
+/// Skips hidden files and folders, special files such as pipes, and links that form a loop.
 fn files_in(path: &Path) -> Vec<Result<PathBuf, FileError>> {
     if !path.is_dir() {
         return vec![Ok(path.to_owned())];
     }
-    let entries = WalkDir::new(path).follow_links(true).sort_by_file_name().into_iter();
-    let files = entries.filter_ok(|entry| !entry.file_type().is_dir());
-    let locate = |error: walkdir::Error| {
-        let place = error.path().unwrap_or(path).to_owned();
-        file_error(&place, &io::Error::from(error))
+    let is_hidden = |entry: &DirEntry| {
+        entry.depth() > 0 && entry.file_name().as_encoded_bytes().starts_with(b".")
     };
-    files.map(|entry| entry.map(walkdir::DirEntry::into_path).map_err(locate)).collect()
+    let entries = WalkDir::new(path).follow_links(true).sort_by_file_name().into_iter();
+    let file_or_error = |entry: Result<DirEntry, walkdir::Error>| match entry {
+        Ok(entry) => entry.file_type().is_file().then(|| Ok(entry.into_path())),
+        Err(error) => {
+            // A link to one of its own parent folders has no I/O error.
+            let cause =
+                error.io_error().filter(|cause| cause.raw_os_error() != Some(libc::ELOOP))?;
+            let place = display_path(error.path().unwrap_or(path));
+            Some(Err(FileError::new(&place, None, cause.to_string())))
+        }
+    };
+    entries.filter_entry(|entry| !is_hidden(entry)).filter_map(file_or_error).collect()
 }

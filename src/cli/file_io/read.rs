@@ -36,17 +36,28 @@ pub(crate) fn read_text(path: &Path) -> Result<String, FileError> {
 /// Like [`read_text`], but tells the two kinds of failure apart. The outer error means that the
 /// file can't be read, and the inner error means that its contents are refused.
 pub(crate) fn read_text_or_io_error(path: &Path) -> io::Result<Result<String, FileError>> {
-    let name = display_path(path);
+    Ok(read_up_to_limit(path)?.and_then(|bytes| {
+        String::from_utf8(bytes).map_err(|error| {
+            let valid = error.as_bytes().utf8_chunks().next().map_or("", |chunk| chunk.valid());
+            let position = TextPosition::from_byte_offset(valid, valid.len());
+            let message = "this is not UTF-8 text; save the file as UTF-8";
+            FileError::new(&display_path(path), Some(position), message)
+        })
+    }))
+}
+
+/// Like [`read_text`], but accepts bytes that are not UTF-8.
+pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>, FileError> {
+    read_up_to_limit(path).map_err(|error| file_error(path, &error))?
+}
+
+fn read_up_to_limit(path: &Path) -> io::Result<Result<Vec<u8>, FileError>> {
     let mut bytes = Vec::new();
     // Reading stops just past the limit, so that an endless input can't exhaust memory.
     open_file_or_stdin(path)?.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
         let message = format!("the file is too large: the limit is {MAX_FILE_MEBIBYTES} MiB");
-        return Ok(Err(FileError::new(&name, None, message)));
+        return Ok(Err(FileError::new(&display_path(path), None, message)));
     }
-    Ok(String::from_utf8(bytes).map_err(|error| {
-        let valid = error.as_bytes().utf8_chunks().next().map_or("", |chunk| chunk.valid());
-        let position = TextPosition::from_byte_offset(valid, valid.len());
-        FileError::new(&name, Some(position), "this is not UTF-8 text; save the file as UTF-8")
-    }))
+    Ok(Ok(bytes))
 }

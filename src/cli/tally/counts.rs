@@ -11,10 +11,13 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fmt;
+use std::path::Path;
 
 use itertools::Itertools;
 
-use super::parse::{ResultLine, result_lines};
+use super::parse::ResultLine;
+use super::submission::read_submission;
+use crate::engine::syntax::FileError;
 use crate::engine::wording::format_count;
 use crate::lesson::ExerciseOutcome;
 use crate::tui::app::ContentLibrary;
@@ -31,47 +34,115 @@ pub(crate) struct Tally {
 #[derive(Default)]
 struct LessonCounts {
     results: usize,
-    /// The counts for each question and task, by page number.
-    exercises: BTreeMap<usize, ExerciseCounts>,
+    exercises: BTreeMap<ExerciseId, ExerciseCounts>,
 }
 
-/// How many of an exercise's lines had each outcome, each wrong answer and each title.
+/// What the lines of one row have in common.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum ExerciseId {
+    /// The page number of lines that have no version.
+    Page(usize),
+    Version(String),
+}
+
+/// How many of an exercise's lines had each outcome, each wrong answer and each heading.
 #[derive(Default)]
 struct ExerciseCounts {
     outcomes: BTreeMap<ExerciseOutcome, usize>,
     wrong_answers: BTreeMap<String, usize>,
-    titles: BTreeMap<String, usize>,
+    /// A heading is a page number and a title.
+    headings: BTreeMap<(usize, String), usize>,
 }
 
 impl Tally {
-    /// Counts the results in `text`, and returns how many it has.
-    pub(crate) fn add(&mut self, text: &str) -> usize {
-        let lines = result_lines(text);
+    /// Counts the results in the file `path`, and returns how many it has.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file can't be read as text.
+    pub(crate) fn add_file(&mut self, path: &Path) -> Result<usize, FileError> {
+        let lines = read_submission(path)?;
         // A result lists the pages of one lesson in order, so any other line starts a new result.
-        let continues_result = |ResultLine { head: previous, .. }: &_,
-                                ResultLine { head, .. }: &_| {
-            previous.lesson == head.lesson && previous.page < head.page
+        let continues_result = |previous: &ResultLine, ResultLine { head, .. }: &ResultLine| {
+            let is_in_order = previous.head.lesson == head.lesson && previous.head.page < head.page;
+            is_in_order && !previous.is_last_of_result
         };
         let mut count = 0;
         for result in lines.chunk_by(continues_result) {
             let lesson = self.lessons.entry(result[0].head.lesson.clone()).or_default();
             lesson.results += 1;
             for line in result {
-                lesson.exercises.entry(line.head.page).or_default().add(line);
+                let id = line
+                    .version
+                    .clone()
+                    .map_or(ExerciseId::Page(line.head.page), ExerciseId::Version);
+                lesson.exercises.entry(id).or_default().add(line);
             }
             count += 1;
         }
-        count
+        Ok(count)
+    }
+
+    /// Returns the line that explains the versions in the tally, or nothing if it shows none.
+    pub(crate) fn legend(&self) -> &'static str {
+        let mut rows = self.lessons.values().flat_map(LessonCounts::rows);
+        if rows.any(|row| row.version.is_some()) {
+            "Rows that name a version count different versions of an edited lesson, or of Paxoscope.\n"
+        } else {
+            ""
+        }
+    }
+}
+
+/// One exercise as the tally shows it.
+struct Row<'a> {
+    page: usize,
+    title: &'a str,
+    /// The version to show, if the row could be confused with another.
+    version: Option<&'a str>,
+    counts: &'a ExerciseCounts,
+}
+
+impl LessonCounts {
+    /// Returns the rows in the order of their pages.
+    fn rows(&self) -> Vec<Row<'_>> {
+        let headings = self.exercises.values().map(ExerciseCounts::heading).collect_vec();
+        let rows_per_page = headings.iter().counts_by(|&(page, _)| page);
+        let rows_per_title = headings.iter().counts_by(|&(_, title)| title);
+        let has_versions = self.exercises.keys().any(|id| matches!(id, ExerciseId::Version(_)));
+        let mut rows = Vec::new();
+        for ((id, counts), (page, title)) in self.exercises.iter().zip(headings) {
+            let version = match id {
+                ExerciseId::Page(_) => "unknown",
+                ExerciseId::Version(digits) => digits,
+            };
+            let is_ambiguous = rows_per_page[&page] > 1 || rows_per_title[title] > 1;
+            rows.push(Row {
+                page,
+                title,
+                version: (has_versions && is_ambiguous).then_some(version),
+                counts,
+            });
+        }
+        rows.sort_by_key(|row| (row.page, row.title));
+        rows
     }
 }
 
 impl ExerciseCounts {
     fn add(&mut self, line: &ResultLine) {
         *self.outcomes.entry(line.head.outcome).or_default() += 1;
-        *self.titles.entry(line.title.clone()).or_default() += 1;
+        *self.headings.entry((line.head.page, line.title.clone())).or_default() += 1;
         if let Some(answer) = &line.wrong_answer {
             *self.wrong_answers.entry(answer.clone()).or_default() += 1;
         }
+    }
+
+    /// Returns the page number and the title that most of the lines have.
+    fn heading(&self) -> (usize, &str) {
+        // Wrapping can only shorten a title, so the longer title wins a tie.
+        let most = self.headings.iter().max_by_key(|((_, title), count)| (**count, title.len()));
+        most.map_or((0, ""), |((page, title), _)| (*page, title))
     }
 
     /// Returns how many students had trouble, and how many didn't skip the exercise.
@@ -81,11 +152,8 @@ impl ExerciseCounts {
         (tried - count(ExerciseOutcome::Right) - count(ExerciseOutcome::SolvedAlone), tried)
     }
 
-    /// Writes the counts. `name` is the lesson's id and the page's number, as in `roles/6`.
+    /// Writes the counts below `name`, such as "roles/6: Who knows?".
     fn write(&self, f: &mut fmt::Formatter<'_>, name: &str) -> fmt::Result {
-        // Wrapping can only shorten a title, so the longer title wins a tie.
-        let title = self.titles.iter().max_by_key(|(title, count)| (**count, title.len()));
-        let title = title.map_or("", |(title, _)| title);
         let (bar, summary) = match self.trouble() {
             (_, 0) => (String::new(), "nobody tried it".to_owned()),
             (troubled, tried) => (
@@ -93,7 +161,7 @@ impl ExerciseCounts {
                 format!("{troubled} of {tried} had trouble"),
             ),
         };
-        writeln!(f, "[{bar:BAR_WIDTH$}] {name}: {title} ({summary})")?;
+        writeln!(f, "[{bar:BAR_WIDTH$}] {name} ({summary})")?;
         for (&outcome, count) in &self.outcomes {
             writeln!(f, "{count:18}  {outcome}")?;
             if outcome == ExerciseOutcome::Wrong {
@@ -119,8 +187,9 @@ impl fmt::Display for Tally {
         };
         for (id, lesson) in self.lessons.iter().sorted_by_cached_key(|(id, _)| order(id)) {
             writeln!(f, "{id}: {}", format_count(lesson.results, "result", "results"))?;
-            for (page, exercise) in &lesson.exercises {
-                exercise.write(f, &format!("{id}/{page}"))?;
+            for Row { page, title, version, counts } in lesson.rows() {
+                let version = version.map_or(String::new(), |name| format!(", version {name}"));
+                counts.write(f, &format!("{id}/{page}: {title}{version}"))?;
             }
             writeln!(f)?;
         }

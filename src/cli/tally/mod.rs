@@ -1,8 +1,10 @@
 //! Counts the results that students have handed in, for `paxoscope tally`.
 //!
-//! [`parse`] finds the lines of results in a text, and a [`Tally`] counts and prints them.
+//! [`submission`] reads a file, [`parse`] finds the lines of results in its text, and a [`Tally`]
+//! counts and prints them.
 
 mod counts;
 mod parse;
+mod submission;
 
 pub(crate) use counts::Tally;

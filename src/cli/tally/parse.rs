@@ -1,30 +1,38 @@
 //! Finds the lines of students' [results](crate::lesson::LessonProgress::result_report) in a text.
 //!
 //! ```text
-//! roles/6, wrong on the first try: Who knows? (answered: A2, which cast the second vote)
-//! └──────────── head ────────────┘ └───────────────────── tail ────────────────────────┘
+//! roles/6, wrong on the first try: Who knows? (answered: A2) [v3f9a07]
+//! └──────────── head ────────────┘ └───────────── tail ──────────────┘
 //! ```
 //!
 //! On its way to the lecturer, a line may have been wrapped, quoted in an email, or put in a CSV or
 //! HTML file. So we look for heads anywhere, and treat all whitespace alike. A tail runs up to the
 //! next head, and may therefore end with other text, such as a signature.
 
+use anstream::adapter::strip_str;
 use itertools::Itertools;
 use strum::VariantArray;
 
 use crate::engine::syntax::is_unprintable;
 use crate::lesson::ExerciseOutcome;
 
+const VERSION_DIGITS: usize = 6;
+
 /// One student's line for one question or task.
 pub(super) struct ResultLine {
     pub(super) head: Head,
-    /// The page's title. It is incomplete if the line was wrapped, so it can't identify the page.
+    /// The page's title. It may be incomplete if the line was wrapped and has no version.
     pub(super) title: String,
     /// The student's first answer, if it was wrong and the line still has it.
     pub(super) wrong_answer: Option<String>,
+    /// The exercise's version. The results of earlier releases have none.
+    pub(super) version: Option<String>,
+    /// Whether the first line of another result, with its "done" or "not done", follows the version.
+    pub(super) is_last_of_result: bool,
 }
 
 /// The part of a [`ResultLine`] before the page's title.
+#[derive(PartialEq, Eq, Hash)]
 pub(super) struct Head {
     /// The lesson's id.
     pub(super) lesson: String,
@@ -35,7 +43,10 @@ pub(super) struct Head {
 
 /// Returns the lines of all the results in `text`, in order.
 pub(super) fn result_lines(text: &str) -> Vec<ResultLine> {
-    lines_in_plain_text(&plain_text(&without_color_codes(text)))
+    // Remove a terminal's color codes, which would otherwise join a lesson's id. Do so line by line,
+    // because an unfinished code would take all the text after it.
+    let without_codes: String = text.split_inclusive('\n').flat_map(strip_str).collect();
+    lines_in_plain_text(&plain_text(&without_codes))
 }
 
 fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
@@ -51,18 +62,6 @@ fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
     }
     lines.reverse();
     lines
-}
-
-/// Removes a terminal's color codes, such as `ESC [32m`, which would otherwise join a lesson's id.
-fn without_color_codes(text: &str) -> String {
-    let mut pieces = text.split("\x1b[");
-    let first = pieces.next();
-    let after_codes = pieces.map(|piece| {
-        let after_numbers =
-            piece.trim_start_matches(|char: char| char.is_ascii_digit() || char == ';');
-        after_numbers.strip_prefix('m').unwrap_or(piece)
-    });
-    first.into_iter().chain(after_codes).collect()
 }
 
 /// Removes HTML markup, an email's `>` marks and unprintable characters from `text`.
@@ -108,22 +107,45 @@ fn parse_head(text: &str) -> Option<(Head, &str)> {
     })
 }
 
-/// Removes `words` from the start of `text`, however they are spaced there.
+/// Removes `words` from the start of `text`, however they are spaced there. A no-break space that
+/// wasn't in UTF-8 has become a replacement character.
 fn strip_words<'a>(text: &'a str, words: &str) -> Option<&'a str> {
-    words.split(' ').try_fold(text, |rest, word| rest.trim_start().strip_prefix(word))
+    let is_space = |char: char| char.is_whitespace() || char == char::REPLACEMENT_CHARACTER;
+    words
+        .split(' ')
+        .try_fold(text, |rest, word| rest.trim_start_matches(is_space).strip_prefix(word))
 }
 
 fn parse_tail(head: Head, tail: &str) -> ResultLine {
+    let parts = split_at_version(tail);
+    let tail = parts.map_or(tail, |[before, ..]| before);
     let (title, answer) = match tail.split_once("(answered:") {
         Some((title, rest)) if head.outcome == ExerciseOutcome::Wrong => (title, answer_in(rest)),
         Some(_) | None => (tail, None),
     };
-    let title = title.trim_start().lines().next().unwrap_or_default();
+    // Without a version, only a line break shows where the title ends.
+    let first_line = title.trim_start().lines().next().unwrap_or_default();
     ResultLine {
         head,
-        title: with_single_spaces(title),
+        title: with_single_spaces(if parts.is_some() { title } else { first_line }),
         wrong_answer: answer.map(with_single_spaces),
+        version: parts.map(|[_, digits, _]| digits.to_owned()),
+        is_last_of_result: parts.is_some_and(|[.., after]| after.contains("done")),
     }
+}
+
+/// Finds the first version in `tail`, such as `[v3f9a07]`. Returns the text before it, its digits,
+/// and the text after it.
+fn split_at_version(tail: &str) -> Option<[&str; 3]> {
+    tail.match_indices('[').find_map(|(start, _)| {
+        let (digits, rest) = tail[start..].strip_prefix("[v")?.split_at_checked(VERSION_DIGITS)?;
+        let after = rest.strip_prefix(']')?;
+        digits.bytes().all(|byte| byte.is_ascii_hexdigit()).then_some([
+            &tail[..start],
+            digits,
+            after,
+        ])
+    })
 }
 
 /// Returns the answer at the start of `text`, which follows "(answered:".

@@ -18,6 +18,7 @@ use crate::lesson::format::{
     Eq,
     PartialOrd,
     Ord,
+    Hash,
     Debug,
     strum::Display,
     strum::IntoStaticStr,
