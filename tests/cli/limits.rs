@@ -207,6 +207,18 @@ fn saved_attempts_past_the_limit_are_kept_and_the_lesson_opens() {
 }
 
 #[test]
+fn saved_attempt_past_the_limit_is_not_blamed_on_an_edit() {
+    let page = format!("start: NewRun(), {}", task(r#"Not(Up("A0"))"#, ""));
+    let lesson = Arc::new(Lesson::parse("x.ron", &lesson(8, &page)).unwrap());
+    let mut progress = Tui::lesson(&lesson).saved_progress();
+    progress.attempts.extend((0..8).map(|page| (format!("p{page}"), vec!["wait;".repeat(21_500)])));
+    let library = ContentLibrary::default();
+    let mut tui =
+        Tui::of(Session::lesson_with_progress(&lesson, &library, Some(&progress)).unwrap());
+    assert!(!tui.does_not_show("has changed").saved_progress().outdated_attempts.is_empty());
+}
+
+#[test]
 fn animation_with_too_many_cells_is_refused() {
     let directory = tempdir().unwrap();
     let run = scenario(&format!(r#"actions: ["{}"]"#, "wait;".repeat(100)));

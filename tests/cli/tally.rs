@@ -128,14 +128,17 @@ fn results_count_even_if_a_form_has_removed_their_line_breaks() {
     let class = class().concat();
     let counts =
         |text: &str| tally(text).out.lines().filter(|line| !line.starts_with('[')).join("\n");
-    assert_eq!(counts(&class.replace('\n', " ")), counts(&class));
+    for line_break in [" ", ""] {
+        assert_eq!(counts(&class.replace('\n', line_break)), counts(&class));
+    }
 }
 
 #[test]
 fn color_codes_in_a_copy_of_a_terminal_do_not_change_the_tally() {
     let class = class().concat();
     let colored = class.lines().map(|line| format!("\x1b[1;32m{line}\x1b[0m\n"));
-    assert_eq!(tally(colored.collect::<String>()), tally(class));
+    // A control string that never ends must not hide the lines after it.
+    assert_eq!(tally(format!("\x1b]0;title\n{}", colored.collect::<String>())), tally(class));
 }
 
 #[test]
@@ -180,7 +183,7 @@ fn file_without_a_result_or_that_is_unreadable_is_named_and_the_others_still_cou
     assert!(output.out.ends_with(&summary), "{output:?}");
     assert_eq!(paxoscope(dir.path(), &["tally", "results/bob.txt"]).code, Some(2));
 
-    write(dir.path(), "results/cleo.png", b"\x89PNG");
+    write(dir.path(), "results/cleo.png", b"\x89PNG\r\n\x1a\n\0\0");
     let output = paxoscope(dir.path(), &["tally", "missing", "results"]);
     assert_eq!(output.code, Some(2));
     assert!(output.out.ends_with(&summary), "{output:?}");
@@ -196,11 +199,195 @@ fn symbolic_link_is_followed_but_counts_no_file_twice() {
     let dir = tempdir().unwrap();
     write(dir.path(), "results/ann.txt", result(1, ""));
     write(dir.path(), "late/bob.txt", result(2, ""));
-    for (target, link) in [("../late", "late"), ("ann.txt", "copy.txt"), (".", "loop")] {
+    for (target, link) in
+        [("../late", "late"), ("ann.txt", "copy.txt"), (".", "loop"), ("a", "b"), ("b", "a")]
+    {
         std::os::unix::fs::symlink(target, dir.path().join("results").join(link)).unwrap();
     }
     let output = paxoscope(dir.path(), &["tally", "results"]);
-    assert!(output.out.contains("Counted 2 results in 2 files."), "{output:?}");
+    assert!(output.out.ends_with("Counted 2 results in 2 files.\n"), "{output:?}");
+    assert_eq!((output.code, output.err.as_str()), (Some(0), ""));
+}
+
+#[cfg(unix)]
+#[test]
+fn hidden_files_and_pipes_in_a_folder_are_skipped() {
+    let dir = tempdir().unwrap();
+    write(dir.path(), ".results/ann.txt", result(1, ""));
+    write(dir.path(), ".results/.git/copy.txt", result(1, ""));
+    for name in [".results/.DS_Store", ".results/._ann.txt"] {
+        write(dir.path(), name, b"\0\0\0\x01Bud1\xff");
+    }
+    let check = || {
+        let output = paxoscope(dir.path(), &["tally", ".results"]);
+        assert!(output.out.ends_with("Counted 1 result in 1 file.\n"), "{output:?}");
+        assert_eq!((output.code, output.err.as_str()), (Some(0), ""));
+    };
+    check();
+    let pipe = dir.path().join(".results/pipe");
+    assert!(std::process::Command::new("mkfifo").arg(pipe).status().unwrap().success());
+    check();
+}
+
+#[cfg(unix)]
+#[test]
+fn unreadable_subfolder_is_reported_with_its_cause() {
+    use std::os::unix::fs::PermissionsExt;
+    use std::os::unix::process::CommandExt;
+    use std::process::Command;
+
+    let dir = tempdir().unwrap();
+    let set_mode =
+        |name, mode| fs::set_permissions(dir.path().join(name), PermissionsExt::from_mode(mode));
+    write(dir.path(), "results/bob/result.txt", result(1, ""));
+    set_mode("results/bob", 0o000).unwrap();
+    let mut command = Command::new(env!("CARGO_BIN_EXE_paxoscope"));
+    // Permissions don't stop the root user, so let another user run a copy of the program.
+    if fs::read_dir(dir.path().join("results/bob")).is_ok() {
+        assert!(
+            Command::new("cp")
+                .arg(command.get_program())
+                .arg(dir.path())
+                .status()
+                .unwrap()
+                .success()
+        );
+        set_mode("", 0o755).unwrap();
+        command = Command::new(dir.path().join("paxoscope"));
+        command.uid(65534);
+    }
+    let output = command.args(["tally", "results"]).current_dir(dir.path()).output();
+    set_mode("results/bob", 0o755).unwrap();
+    let error = String::from_utf8(output.unwrap().stderr).unwrap();
+    assert!(error.contains("bob: Permission denied"), "{error}");
+}
+
+#[test]
+fn name_in_another_encoding_does_not_keep_the_class_from_being_counted() {
+    let line = b"a/1, wrong on the\xa0first try: Title (answered: A2)";
+    let rows = [b"Jos\xe9,\"".as_slice(), line, b"\"\r\nAnn,\"", line, b"\"\r\n"];
+    let output = tally(rows.concat());
+    assert!(output.out.contains(" 2  A2\n") && output.code == Some(0), "{output:?}");
+}
+
+#[test]
+fn archive_or_spreadsheet_gets_advice_that_applies_to_it() {
+    let output = tally(b"PK\x03\x04\x14\0\0\0\x08\0\xa7\x8b");
+    assert!(output.err.contains("unpack it, or save it as CSV or text"), "{output:?}");
+}
+
+#[test]
+fn saved_email_counts_each_of_its_results_once() {
+    let result = result(3, "H");
+    let part = |headers: &str, text: &str| {
+        // Encode every byte, so that nothing is counted unless it has been decoded.
+        let encoded = text.bytes().map(|byte| format!("={byte:02X}=\r\n")).join("");
+        format!(
+            "Content-Type: {headers}\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n{encoded}"
+        )
+    };
+    let multipart = |kind: &str, parts: &[&str]| {
+        let parts = parts.iter().map(|part| format!("--{kind}\r\n{part}\r\n")).join("");
+        format!("Content-Type: multipart/{kind}; boundary={kind}\r\n\r\n{parts}--{kind}--\r\n")
+    };
+    let plain = part("text/plain; charset=utf-8", &result);
+    let html =
+        part("text/html; charset=utf-8", &html_escape::encode_text(&result).replace('\n', "<br>"));
+    let greeting = part("text/plain", "Here it is.");
+    let attach =
+        |kind| part(&format!("{kind}\r\nContent-Disposition: attachment; filename=a.txt"), &result);
+    let (text_file, other_file) = (attach("text/plain"), attach("application/octet-stream"));
+    let both = multipart("alternative", &[&plain, &html]);
+    let forwarded = format!("Content-Type: message/rfc822\r\n\r\nSubject: Homework\r\n{both}");
+    for (body, count) in [
+        (plain.clone(), 1),
+        (html.clone(), 1),
+        (both.clone(), 1),
+        (multipart("alternative", &[&greeting, &html]), 1),
+        (multipart("mixed", &[&greeting, &text_file]), 1),
+        (multipart("mixed", &[&greeting, &other_file]), 1),
+        (multipart("mixed", &[&both, &text_file]), 1),
+        (multipart("mixed", &[&greeting, &forwarded, &forwarded]), 2),
+    ] {
+        let dir = tempdir().unwrap();
+        write(dir.path(), "ann.EML", format!("Subject: Homework\r\n{body}"));
+        assert_eq!(paxoscope(dir.path(), &["tally", "."]), tally(result.repeat(count)), "{body}");
+    }
+}
+
+/// Returns the result of a student who picks "Yes" in each question. A question is given as its
+/// title, its `ask`, and whether "Yes" is right.
+fn quiz_result(questions: &[(&str, &str, bool)]) -> String {
+    let page = |(title, ask, is_yes): &(&str, &str, bool)| {
+        let (right, wrong, position) = if *is_yes { ("Yes", "No", 1) } else { ("No", "Yes", 2) };
+        format!(
+            r#"Page(title: "{title}", kind: Question(ask: "{ask}", position: {position},
+                right: (text: "{right}", why: "."), wrong: [(text: "{wrong}", why: ".")]))"#
+        )
+    };
+    let mut tui = Tui::pages(&questions.iter().map(page).join(", "));
+    tui.repeat("1 >", questions.len());
+    tui.app.session().unwrap().guide().unwrap().result_report().unwrap()
+}
+
+/// Returns the lines of the tally of `results` that aren't indented.
+fn headings(results: &[String]) -> Vec<String> {
+    let output = tally(results.concat()).out;
+    output.lines().filter(|line| !line.starts_with(' ')).map(str::to_owned).collect()
+}
+
+#[test]
+fn exercise_keeps_its_row_when_a_page_is_inserted_before_it() {
+    let before = quiz_result(&[("Q1", "Safe?", false)]);
+    let after = quiz_result(&[("Q1", "Live?", true), ("Q2", "Safe?", false)]);
+    let only_moved = before.replace("test/1", "test/3");
+    let rows = headings(&[before, only_moved, after.clone(), after]);
+    assert_eq!(
+        rows[..3],
+        [
+            "test: 4 results",
+            "[          ] test/1: Q1 (0 of 2 had trouble)",
+            "[##########] test/2: Q2 (4 of 4 had trouble)"
+        ]
+    );
+    assert_eq!(rows.last().unwrap(), "Counted 4 results in 1 file.");
+}
+
+#[test]
+fn corrected_key_gets_a_row_of_its_own_and_the_tally_says_why() {
+    let results = [true, false].map(|is_yes| quiz_result(&[("Q1", "Safe?", is_yes)]));
+    let rows = headings(&results);
+    assert!(
+        rows[1..3].iter().all(|row| row.contains("Q1, version ") && row.contains(" of 1 ")),
+        "{rows:?}"
+    );
+    assert!(rows.last().unwrap().contains("different versions of an edited lesson"), "{rows:?}");
+}
+
+#[test]
+fn exercises_that_differ_only_in_their_titles_have_their_own_rows() {
+    let [safe, live] = [("It is safe", "True?", true), ("It is live", "True?", true)];
+    let rows = headings(&[quiz_result(&[safe, live]), quiz_result(&[live, safe])]);
+    assert_eq!(rows.iter().filter(|row| row.ends_with("(0 of 2 had trouble)")).count(), 2);
+    for title in [safe.0, live.0] {
+        assert!(rows.iter().any(|row| row.contains(title)), "{rows:?}");
+    }
+}
+
+/// If a release computed other versions, a class that uses two releases would get split rows.
+#[test]
+fn versions_of_exercises_never_change() {
+    let mut tui = Tui::pages(
+        r#"Page(title: "Q", say: "Look.", setup: ["elect L0"], kind: Question(ask: "Is it?",
+            right: (text: "Yes.", why: "."), wrong: [(text: "No.", why: ".")])),
+        Page(title: "T", say: "Élect L1.",
+            start: NewRun(cluster: (acceptors: 5), options: (p2a: at_least), setup: ["elect L1"]),
+            kind: Task(goal: All([Active("L1"), Up("A0")]), solution: ["phase1 L1 A0 A1 A2"]))"#,
+    );
+    let report = tui.press("end").app.session().unwrap().guide().unwrap().result_report().unwrap();
+    let expected = "Test: not done\n1 question: 1 skipped.\n1 task: 1 skipped.\n\
+        test/1, skipped: Q [v0f4d70]\ntest/2, skipped: T [v9a35fb]\n";
+    assert_eq!(report, expected);
 }
 
 #[test]

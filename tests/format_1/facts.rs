@@ -27,7 +27,9 @@ const FIELDS: [ProcessField; 8] = [
 /// Asserts that `facts` are the lines of the frozen file `path`.
 #[track_caller]
 pub(crate) fn assert_frozen(path: &Path, facts: &[String]) {
-    if !path.exists() { std::fs::write(path, facts.join("\n") + "\n").unwrap(); }
+    if !path.exists() {
+        std::fs::write(path, facts.join("\n") + "\n").unwrap();
+    }
     let frozen = std::fs::read_to_string(path).unwrap();
     for (number, (frozen, fact)) in (1..).zip(frozen.lines().zip(facts)) {
         assert_eq!(fact, frozen, "{}:{number}", path.display());
@@ -48,7 +50,8 @@ pub(crate) fn of_open_work(app: &App) -> Vec<String> {
     let (report, prefix) = (progress.result_report(&frame.lesson), format!("{}/", frame.lesson.id));
     let lines = report.lines().filter_map(|line| line.strip_prefix(&prefix)?.split_once(", "));
     let outcomes = lines.map(|(_, outcome)| outcome).filter(|line| !line.starts_with("skipped"));
-    facts.extend(outcomes.map(str::to_owned));
+    // Leave out the exercise's version, which the frozen facts don't have.
+    facts.extend(outcomes.map(|line| line.rsplit_once(" [v").unwrap().0.to_owned()));
     for (kind, work) in [("solution", &progress.solutions), ("attempt", &progress.attempts)] {
         facts.extend(work.iter().map(|(page, steps)| format!("{kind} of {page}: {}", steps.len())));
     }

@@ -245,11 +245,11 @@ fn result_can_be_copied_after_a_reload_and_from_a_bookmark() {
     assert_eq!(tab.response.screen.result, None);
     tab.press("end");
     let report = "Test lesson: done\n\
-                  1 question: 1 wrong on the first try\n\
-                  2 tasks: 2 solved with steps shown\n\
-                  fixture/1, wrong on the first try: Who is active? (answered: Only L1.)\n\
-                  fixture/2, solved with steps shown: First task\n\
-                  fixture/3, solved with steps shown: Second task\n";
+                  1 question: 1 wrong on the first try.\n\
+                  2 tasks: 2 solved with steps shown.\n\
+                  fixture/1, wrong on the first try: Who is active? (answered: Only L1.) [v7348cb]\n\
+                  fixture/2, solved with steps shown: First task [v800704]\n\
+                  fixture/3, solved with steps shown: Second task [v568459]\n";
     for tab in [tab.reload(), browser.open("#fixture"), tab] {
         assert_eq!(tab.response.screen.result.as_deref(), Some(report));
     }

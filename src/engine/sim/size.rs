@@ -111,7 +111,8 @@ impl FileBudget {
         result
     }
 
-    fn check_room(&self) -> Result<(), NotEnabled> {
+    /// Fails if the budget is used up.
+    pub(crate) fn check_room(&self) -> Result<(), NotEnabled> {
         let reached = self.spent.first_reached(RunSize::MAX_PER_FILE);
         reached.map(NotEnabled::FileIsTooLong).map_or(Ok(()), Err)
     }

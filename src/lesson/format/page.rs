@@ -103,6 +103,18 @@ impl Page {
         self.question().is_some() || self.task().is_some()
     }
 
+    /// Returns the actions that lead from the page's `setup` to the state in which the page ends.
+    pub(crate) fn actions(&self) -> impl Iterator<Item = &LessonText> {
+        let (actions, stages): (&[LessonText], &[DemoStage]) = match &self.kind {
+            PageKind::Text => (&[], &[]),
+            PageKind::Demo { actions, stages } => (actions, stages),
+            PageKind::Walkthrough { actions, .. }
+            | PageKind::Question(QuestionSpec { actions, .. })
+            | PageKind::Task(TaskSpec { solution: actions, .. }) => (actions, &[]),
+        };
+        actions.iter().chain(stages.iter().flat_map(|stage| &stage.actions))
+    }
+
     /// Returns the page's question, if it asks one.
     pub fn question(&self) -> Option<&QuestionSpec> {
         match &self.kind {

@@ -3,8 +3,12 @@
 //! Work is saved under the title of its page. The lesson may have been edited since, so call
 //! [`LessonProgress::matched_to`] before you look up a title.
 
+mod choices;
 mod edits;
+mod exercise;
+mod fit;
 mod result;
+mod similarity;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +18,8 @@ use serde::{Deserialize, Serialize};
 use super::format::{Lesson, is_valid_lesson_id};
 use crate::engine::syntax::{FileError, FormatVersion, parse_ron, ron_options};
 
-pub use edits::{ExerciseContents, ExerciseWork, ExercisesByTitle};
+pub use edits::ExerciseWork;
+pub use exercise::{ExerciseContents, ExercisesByTitle};
 pub use result::ExerciseOutcome;
 
 const FILE_HEADER: &str =
@@ -55,7 +60,7 @@ pub struct LessonProgress {
     /// The questions and tasks of the lesson when this progress was saved.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub exercises: ExercisesByTitle,
-    /// The work in questions and tasks that the lesson no longer has. It doesn't count in the
+    /// The work in questions and tasks that the lesson no longer shows. It doesn't count in the
     /// result, but is kept in case the author undoes the edit.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub set_aside: BTreeSet<ExerciseWork>,
@@ -67,21 +72,14 @@ pub struct LessonProgress {
 pub enum FirstAnswer {
     /// The student picked a choice without having seen the right one.
     Picked {
-        /// The text of that choice. The answer is graded by looking up this text in the current
-        /// version of the lesson.
+        /// The text of that choice.
         text: String,
-        /// Whether the choice was the right one at the time. This matters only if the question no
-        /// longer has a choice with that text, for example because the author has fixed a typo.
+        /// Whether that choice is the right one. [`LessonProgress::matched_to`] updates both fields
+        /// after an edit.
         was_right: bool,
     },
     /// The right answer had already been shown.
     AfterReveal,
-}
-
-/// Returns the text of a choice without its final punctuation, which an author may add or remove
-/// without changing the choice.
-fn without_final_punctuation(choice: &str) -> &str {
-    choice.trim_end_matches(['.', '!', '?', ',', ';', ':', '…', '。'])
 }
 
 /// Help with a question or a task, from least to most revealing.
@@ -179,6 +177,19 @@ impl LessonProgress {
             exercises: other.exercises,
             set_aside: merge_sets(&self.set_aside, other.set_aside, &base.set_aside),
         }
+    }
+
+    /// Returns this progress together with the earlier work in `backup`.
+    ///
+    /// A version of Paxoscope that can't read the saved progress moves it to a backup, and starts
+    /// over. An answer or a solution in the backup was therefore the student's first try.
+    #[must_use]
+    pub fn with_backup(&self, backup: &Self) -> Self {
+        let exercises =
+            if backup.exercises.is_empty() { &self.exercises } else { &backup.exercises };
+        let (mut later, earlier) = (self.matched_to(exercises), backup.matched_to(exercises));
+        later.help.retain(|title, _| !earlier.solutions.contains_key(title));
+        later.merged_with(earlier, &Self::default())
     }
 
     /// Returns the index of the current page in `lesson`. The page is found by its saved title or,

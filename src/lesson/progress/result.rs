@@ -1,13 +1,11 @@
 //! A student's *result*: a report of how they did on each question and [task](crate::lesson::Task).
 
-use itertools::{Itertools, chain};
 use strum::VariantArray;
 
-use super::{ExerciseContents, FirstAnswer, Help, LessonProgress, without_final_punctuation};
+use super::exercise::{ExerciseContents, versions};
+use super::{FirstAnswer, Help, LessonProgress};
 use crate::engine::wording::format_count;
-use crate::lesson::format::{
-    ChoiceSpec, Lesson, Page, QuestionSpec, escape_markdown, strip_inline_markdown, strip_markdown,
-};
+use crate::lesson::format::{Lesson, Page, escape_markdown, strip_inline_markdown, strip_markdown};
 
 /// How the student did on a question or a task. It is displayed as the words of a result, which
 /// scripts read, so those words must not change.
@@ -52,26 +50,6 @@ impl ExerciseOutcome {
     /// Returns `true` if this outcome keeps the lesson from being done.
     const fn is_unfinished(self) -> bool {
         matches!(self, Self::AnswerShown | Self::Skipped | Self::Unsolved)
-    }
-}
-
-impl FirstAnswer {
-    fn outcome(&self, question: &QuestionSpec) -> ExerciseOutcome {
-        let Self::Picked { text, was_right } = self else {
-            return ExerciseOutcome::AnsweredAfterReveal;
-        };
-        let choices = || chain([&question.right], &question.wrong);
-        let has_same_words = |choice: &&ChoiceSpec| {
-            without_final_punctuation(&choice.text) == without_final_punctuation(text)
-        };
-        let picked = choices()
-            .find(|choice| choice.text.as_str() == text)
-            .or_else(|| choices().filter(has_same_words).exactly_one().ok());
-        if picked.map_or(*was_right, |choice| *choice == question.right) {
-            ExerciseOutcome::Right
-        } else {
-            ExerciseOutcome::Wrong
-        }
     }
 }
 
@@ -167,15 +145,25 @@ impl LessonProgress {
 
     /// Returns the whole result as plain text to hand in. Every line ends with a newline.
     ///
-    /// Each exercise has one line, such as "roles/3, skipped: Title". Students with the same
-    /// outcome and answer get identical lines. The lines never contain `"` or `<`, so
-    /// `paxoscope tally` and lecturers' scripts can find them in a CSV or HTML file.
+    /// Each exercise has one line, such as `roles/3, skipped: Title [v3f9a07]`, which ends with the
+    /// exercise's version. Students with the same outcome and answer get identical lines. The lines
+    /// never contain `"` or `<`, so `paxoscope tally` and lecturers' scripts can find them in a CSV
+    /// or HTML file.
     pub fn result_report(&self, lesson: &Lesson) -> String {
-        let mut lines = vec![strip_markdown(&self.result_summary(lesson))];
+        let summary = strip_markdown(&self.result_summary(lesson));
+        let mut lines: Vec<String> = summary.lines().map(str::to_owned).collect();
+        // End the totals with a period, so that their last word doesn't become part of the lesson's
+        // id if a course system removes the line breaks.
+        for totals in lines.iter_mut().skip(1) {
+            totals.push('.');
+        }
+        let exercises = ExerciseContents::all_in(lesson);
+        let versions = versions(&exercises);
         for result in self.results(lesson) {
             let text = strip_inline_markdown(&result.describe());
             let text = text.replace('"', "'").replace('<', "‹").replace('\n', " ");
-            lines.push(format!("{}/{}, {text}", lesson.id, result.number));
+            let version = &versions[result.page.title.as_str()];
+            lines.push(format!("{}/{}, {text} [v{version}]", lesson.id, result.number));
         }
         lines.join("\n") + "\n"
     }
@@ -205,9 +193,11 @@ impl LessonProgress {
 
     fn outcome(&self, page: &Page) -> ExerciseOutcome {
         let title = page.title.as_str();
-        if let Some(question) = page.question() {
+        if page.question().is_some() {
             return match self.answers.get(title) {
-                Some(answer) => answer.outcome(question),
+                Some(FirstAnswer::Picked { was_right: true, .. }) => ExerciseOutcome::Right,
+                Some(FirstAnswer::Picked { was_right: false, .. }) => ExerciseOutcome::Wrong,
+                Some(FirstAnswer::AfterReveal) => ExerciseOutcome::AnsweredAfterReveal,
                 None if self.help.contains_key(title) => ExerciseOutcome::AnswerShown,
                 None => ExerciseOutcome::Skipped,
             };

@@ -1,23 +1,20 @@
-//! A student's work follows its question or task when the author edits the lesson.
+//! A student's work follows its question or task when the author edits the lesson. These are
+//! examples, and `random_edits.rs` checks the properties that hold for any edit.
 
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paxoscope::engine::sim::rng::Rng;
-use paxoscope::lesson::format::{
-    Lesson, LessonText, MarkdownText, Page, PageKind, source_for_students,
-};
-use paxoscope::lesson::{ExerciseContents, FirstAnswer, Help, LessonProgress, built_in_lessons};
+use paxoscope::lesson::LessonProgress;
+use paxoscope::lesson::format::{Lesson, source_for_students};
 use paxoscope::tui::app::{ContentLibrary, SaveData, Session};
 
 use crate::common::screen::Tui;
-use crate::{assert_default_seeds_cover, full_case_count, seeds};
 
 const WEEK_5: &str = r#"Lesson(format: 1, id: "week5", title: "Week 5", setup: ["elect L0"], pages: [
     Page(title: "How many promisses?", kind: Question(ask: "How many of three must promise?",
         right: (text: "Two", why: "."), wrong: [(text: "Three", why: ".")], position: 1)),
     Page(title: "Ellect L0", say: "Make L0 active.",
-        kind: Task(goal: Active("L0"), hints: ["Ask two."], solution: ["phase1 L0 A0 A1"])),
+        kind: Task(goal: Active("L0"), hints: ["Ask two."], solution: ["phase1 L0 A0 A2"])),
 ])"#;
 
 /// Pairs of a text in [`WEEK_5`] and its replacement.
@@ -26,16 +23,26 @@ type Edits<'a> = &'a [(&'a str, &'a str)];
 const FIX_TITLES: Edits<'_> = &[("promisses", "promises"), ("Ellect", "Elect")];
 const OTHER_QUESTION: Edits<'_> = &[("of three", "of seven"), ("Two", "Four"), ("Three", "Seven")];
 const OTHER_GOAL: Edits<'_> =
-    &[(r#"Active("L0")"#, r#"BallotNum("A2", "0.0")"#), ("phase1 L0 A0 A1", "deliver L0>A2")];
+    &[(r#"Active("L0")"#, r#"All([Active("L0"), BallotNum("A2", "0.0")])"#)];
+const OTHER_TASK: Edits<'_> =
+    &[(r#"Active("L0")"#, r#"BallotNum("A2", "0.0")"#), ("phase1 L0 A0 A2", "deliver L0>A2")];
 const OTHER_TEXT: Edits<'_> = &[("Make L0 active.", "Get a promise.")];
 
 const RIGHT: &str = "right on the first try";
+const WRONG: &str = "wrong on the first try";
 const SOLVED: &str = "solved without help";
 const SKIPPED: &str = "skipped";
 
-fn week_5(edits: Edits<'_>) -> Arc<Lesson> {
-    let text = edits.iter().fold(WEEK_5.to_owned(), |text, (old, new)| text.replace(old, new));
+fn edited(source: &str, edits: Edits<'_>) -> Arc<Lesson> {
+    let text = edits.iter().fold(source.to_owned(), |text, (old, new)| {
+        assert!(text.contains(old), "no {old} in {text}");
+        text.replace(old, new)
+    });
     Arc::new(Lesson::parse("week5.ron", &text).unwrap())
+}
+
+fn week_5(edits: Edits<'_>) -> Arc<Lesson> {
+    edited(WEEK_5, edits)
 }
 
 fn open(lesson: &Arc<Lesson>, progress: &LessonProgress) -> Tui {
@@ -62,10 +69,12 @@ fn edit_keeps_an_outcome_unless_it_replaces_the_exercise_and_undoing_it_restores
         ([FIX_TITLES, OTHER_TEXT].concat(), [RIGHT, SOLVED]),
         (other_start.to_vec(), [RIGHT, SOLVED]),
         (OTHER_GOAL.to_vec(), [RIGHT, SOLVED]),
+        (vec![("A0 A2", "A1 A2")], [RIGHT, SOLVED]),
+        (OTHER_TASK.to_vec(), [RIGHT, SKIPPED]),
         ([FIX_TITLES, other_start].concat(), [RIGHT, SOLVED]),
         (OTHER_QUESTION.to_vec(), [SKIPPED, SOLVED]),
-        ([OTHER_GOAL, OTHER_TEXT].concat(), [RIGHT, SKIPPED]),
-        ([FIX_TITLES, OTHER_QUESTION, OTHER_GOAL].concat(), [SKIPPED, SKIPPED]),
+        ([OTHER_GOAL, &[("Ellect L0", "A promise")]].concat(), [RIGHT, SKIPPED]),
+        ([FIX_TITLES, OTHER_QUESTION, OTHER_TASK].concat(), [SKIPPED, SKIPPED]),
     ] {
         let lesson = week_5(&edits);
         // The home screen reports on a lesson without opening it.
@@ -100,7 +109,7 @@ fn question_and_its_replacement_each_keep_their_own_answer() {
     let saved = open(&new, &finished_week_5()).press("home 2").saved_progress();
     let saved = open(&old, &saved).saved_progress();
     assert_eq!(outcomes(&saved, &old), [RIGHT, SOLVED]);
-    assert_eq!(outcomes(&saved, &new), ["wrong on the first try", SOLVED]);
+    assert_eq!(outcomes(&saved, &new), [WRONG, SOLVED]);
 }
 
 #[test]
@@ -131,7 +140,7 @@ fn answer_never_goes_to_a_question_that_only_looks_like_its_own() {
     let answered =
         Tui::lesson(&quiz(&[("Q1", "start: NewRun(),", "Safe?")])).press("1").saved_progress();
     let reworded = r#"start: NewRun(), say: "Look.","#;
-    assert_eq!(outcomes(&answered, &quiz(&[("Q2", reworded, "Safe?")])), [RIGHT]);
+    assert_eq!(outcomes(&answered, &quiz(&[("Q2", reworded, "Safe?")])), [SKIPPED]);
     // With a new `say`, either page could be an edit of the old question.
     for (fields, expected) in [("start: NewRun(),", RIGHT), (reworded, SKIPPED)] {
         let renumbered = quiz(&[("Q1", "start: NewRun(),", "Live?"), ("Q2", fields, "Safe?")]);
@@ -158,8 +167,8 @@ fn answer_never_goes_to_another_statement_of_a_true_or_false_quiz() {
         (vec![("Q1", &typo, "Is that true?"), second], Some(0)),
         (vec![("Q1", &fair, "True?"), ("Q2", &typo, "True?"), ("Q3", &live, "True?")], Some(1)),
         (vec![("Fairness", &fair, "True?"), second], None),
-        (vec![("Q1", &typo, "Is that true?"), second, ("Q3", &fair, "True?")], None),
-        (vec![("Q1", "", "Fair?"), ("Q2", &safe, "True?"), ("Q3", &live, "True?")], None),
+        (vec![("Q1", &typo, "Is that true?"), second, ("Q3", &fair, "True?")], Some(0)),
+        (vec![("Q1", "", "Fair?"), ("Q2", &safe, "True?"), ("Q3", &live, "True?")], Some(1)),
     ] {
         let outcome = |index| if Some(index) == right_page { RIGHT } else { SKIPPED };
         let expected = (0..edited.len()).map(outcome).collect_vec();
@@ -207,160 +216,176 @@ fn window_takes_over_the_work_that_another_has_done_in_an_edited_lesson() {
     tui.press("end").shows(SOLVED);
 }
 
-/// A page of a randomly edited lesson.
-struct EditedPage {
-    page: Page,
-    /// The page's index before the edits, or `None` if it was inserted.
-    origin: Option<usize>,
+const QUORUM: &str = r#"Lesson(format: 1, id: "w", title: "W", cluster: (acceptors: 3), pages: [
+    Page(title: "Election", kind: Demo(actions: ["elect L0"])),
+    Page(title: "Quorom size", kind: Question(ask: "How many make a quorom?", position: 1,
+        right: (text: "Two acceptrs", why: "."),
+        wrong: [(text: "Three acceptors", why: "."), (text: "Nobody", why: ".")])),
+])"#;
+
+const SWAP_KEY: Edits<'_> =
+    &[("Two acceptrs", "@"), ("Three acceptors", "Two acceptrs"), ("@", "Three acceptors")];
+const FIX_CHOICE: Edits<'_> = &[("acceptrs", "acceptors")];
+const RETITLE: Edits<'_> = &[("Quorom size", "Five acceptors")];
+const REWORD: Edits<'_> = &[("make a", "acceptors form a")];
+const FIVE_ACCEPTORS: Edits<'_> = &[("acceptors: 3", "acceptors: 5")];
+const EARLIER_ACTION: Edits<'_> = &[("elect L0", "elect L0; crash A0")];
+
+/// Returns the progress of a student who has picked `choice` in [`QUORUM`].
+fn answered_quorum(choice: usize) -> LessonProgress {
+    Tui::lesson(&edited(QUORUM, &[])).press(&format!("> {choice}")).saved_progress()
 }
 
-fn text<T: serde::de::DeserializeOwned>(text: &str) -> T {
-    ron::from_str(&ron::to_string(text).unwrap()).unwrap()
-}
-
-/// Changes one part of an exercise, or all of them.
-fn reword(page: &mut Page, rng: &mut Rng, replaces_all: bool) {
-    let part = rng.next_below(3);
-    let is_changed = |number| replaces_all || part == number;
-    let unique = format!("Text {}", rng.next_u64());
-    if is_changed(0) {
-        page.say = text::<MarkdownText>(&unique);
-    }
-    match &mut page.kind {
-        PageKind::Question(question) => {
-            if is_changed(1) {
-                question.ask = text(&unique);
-            }
-            let count = if replaces_all { usize::MAX } else { usize::from(is_changed(2)) };
-            for choice in question.wrong.iter_mut().chain([&mut question.right]).take(count) {
-                choice.text = text(&format!("{unique} {}", choice.text));
-            }
-        }
-        PageKind::Task(task) => {
-            if is_changed(1) {
-                task.goal = ron::from_str(&format!("App(_, _, \"{unique}\")")).unwrap();
-            }
-            if is_changed(2) {
-                task.solution.push(text::<LessonText>(&unique));
-            }
-        }
-        PageKind::Text | PageKind::Demo { .. } | PageKind::Walkthrough { .. } => unreachable!(),
-    }
-}
-
-fn edit_at_random(pages: &mut Vec<EditedPage>, others: &[&Page], rng: &mut Rng) {
-    let (first, second) = (rng.next_below(pages.len()), rng.next_below(pages.len()));
-    let new_title: LessonText = text(&format!("Title {}", rng.next_u64()));
-    match rng.next_below(7) {
-        0 => pages[first].page.title = new_title,
-        1 => reword(&mut pages[first].page, rng, false),
-        2 => pages.swap(first, second),
-        3 => {
-            let page = Page { title: new_title, ..(*rng.pick(others).unwrap()).clone() };
-            pages.insert(first, EditedPage { page, origin: None });
-        }
-        4 => {
-            let titles = [first, second].map(|index| pages[index].page.title.clone());
-            [pages[second].page.title, pages[first].page.title] = titles;
-        }
-        5 if pages.len() > 1 => _ = pages.remove(first),
-        _ => reword(&mut pages[first].page, rng, true),
-    }
-}
-
-/// Returns progress in which the work on each page names that page's index. Some pages are skipped.
-fn labeled_progress(lesson: &Lesson, rng: &mut Rng) -> LessonProgress {
-    let mut progress =
-        LessonProgress { exercises: ExerciseContents::all_in(lesson), ..Default::default() };
-    for (index, page) in lesson.pages.iter().enumerate().filter(|_| rng.next_below(5) > 0) {
-        let (title, label) = (page.title.to_string(), index.to_string());
-        progress.help.insert(title.clone(), Help::Hint);
-        if page.task().is_some() {
-            progress.solutions.insert(title, vec![label]);
-        } else {
-            progress.answers.insert(title, FirstAnswer::Picked { text: label, was_right: true });
-        }
-    }
-    progress
-}
-
-/// Returns the index that [`labeled_progress`] put in the work that is now on `page`.
-fn label_on(page: &Page, progress: &LessonProgress) -> Option<usize> {
-    let title = page.title.as_str();
-    let label = match progress.answers.get(title) {
-        Some(FirstAnswer::Picked { text, .. }) => Some(text),
-        Some(FirstAnswer::AfterReveal) | None => {
-            progress.solutions.get(title).map(|lines| &lines[0])
-        }
-    };
-    assert_eq!(progress.help.contains_key(title), label.is_some());
-    Some(label?.parse().unwrap())
-}
-
-/// Returns a built-in lesson with only its exercises, and the exercises of all the other lessons.
-fn random_lesson(rng: &mut Rng) -> (Lesson, Vec<&'static Page>) {
-    let mut lessons = built_in_lessons().iter().collect_vec();
-    lessons.retain(|lesson| lesson.exercises().next().is_some());
-    let mut lesson = Lesson::clone(lessons.remove(rng.next_below(lessons.len())));
-    lesson.pages.retain(Page::is_exercise);
-    (lesson, lessons.iter().flat_map(|other| other.exercises()).map(|(_, page)| page).collect())
-}
-
-fn is_retitled_and_reworded(old: &Page, new: &Page) -> bool {
-    old.title != new.title && *old != Page { title: old.title.clone(), ..new.clone() }
-}
-
-/// Returns `true` if [`reword`] has changed every part of the exercise, at once or bit by bit.
-fn is_replaced(old: &Page, new: &Page) -> bool {
-    if let Some((old_task, task)) = old.task().zip(new.task()) {
-        return old.say != new.say
-            && old_task.goal != task.goal
-            && old_task.solution != task.solution;
-    }
-    old.question().unwrap().right != new.question().unwrap().right
+/// Returns `progress` without the fields that the release 4d115ab0 didn't save.
+fn without_keys(progress: &LessonProgress) -> LessonProgress {
+    let text = progress.to_ron();
+    let is_new = |line: &&str| ["key:", "start:"].iter().any(|name| line.trim().starts_with(name));
+    LessonProgress::parse("older", &text.lines().filter(|line| !is_new(line)).join("\n")).unwrap()
 }
 
 #[test]
-fn random_edits_never_move_an_outcome_and_lose_one_only_with_its_exercise() {
-    let (mut followed, mut lost) = (0, 0);
-    for seed in seeds(full_case_count(600)) {
-        let mut rng = Rng::new(seed);
-        let (lesson, others) = random_lesson(&mut rng);
-        let progress = labeled_progress(&lesson, &mut rng);
-        let pages = lesson.pages.iter().cloned().enumerate();
-        let mut pages =
-            pages.map(|(index, page)| EditedPage { page, origin: Some(index) }).collect_vec();
-        for _ in 0..=rng.next_below(4) {
-            edit_at_random(&mut pages, &others, &mut rng);
-        }
-        // If a page is reworded and also gets the title of another, it may be impossible to tell
-        // which of the two it was made from.
-        if pages.iter().any(|EditedPage { page, origin }| {
-            origin.is_none_or(|index| is_retitled_and_reworded(&lesson.pages[index], page))
-                && lesson.pages.iter().any(|old| old.title == page.title)
-        }) {
-            continue;
-        }
-        let mut edited = lesson.clone();
-        edited.pages = pages.iter().map(|edited| edited.page.clone()).collect();
-        let matched = progress.matched_to(&ExerciseContents::all_in(&edited));
-
-        for EditedPage { page, origin } in &pages {
-            let label = label_on(page, &matched);
-            assert!(label.is_none() || label == *origin, "seed {seed}: moved to {}", page.title);
-            let Some(index) = *origin else { continue };
-            let old = &lesson.pages[index];
-            if label == label_on(old, &progress) {
-                followed += usize::from(old.title != page.title && label.is_some());
-            } else {
-                let is_gone = is_retitled_and_reworded(old, page) || is_replaced(old, page);
-                assert!(is_gone, "seed {seed}: lost the outcome of {}", old.title);
-                lost += 1;
+fn answer_follows_one_change_and_is_set_aside_after_two() {
+    let typos: Edits<'_> = &[("uorom", "uorum"), ("a quorum?", "a\n   quorum")];
+    let shorter_key: Edits<'_> = &[("Two acceptrs", "2")];
+    let shorter_pick: Edits<'_> = &[("Three acceptors", "3")];
+    let other_ask: Edits<'_> =
+        &[("How many make a quorom?", "Who has crashed in this long picture?")];
+    for (edits, expected) in [
+        (vec![typos], [RIGHT, WRONG]),
+        (vec![RETITLE, EARLIER_ACTION, FIVE_ACCEPTORS], [RIGHT, WRONG]),
+        (vec![REWORD, &[("Quorom", "Quorum")]], [RIGHT, WRONG]),
+        (vec![shorter_key], [RIGHT, WRONG]),
+        (vec![shorter_pick], [RIGHT, WRONG]),
+        (vec![shorter_key, shorter_pick, &[("Nobody", "0")]], [RIGHT, WRONG]),
+        (vec![SWAP_KEY], [WRONG, RIGHT]),
+        (vec![SWAP_KEY, FIX_CHOICE, typos], [WRONG, RIGHT]),
+        (vec![SWAP_KEY, shorter_key], [WRONG, RIGHT]),
+        // The student's choice is gone, and the new key may be that choice in other words.
+        (vec![SWAP_KEY, shorter_pick], [WRONG, SKIPPED]),
+        (vec![SWAP_KEY, RETITLE, FIVE_ACCEPTORS], [SKIPPED; 2]),
+        (vec![SWAP_KEY, RETITLE, EARLIER_ACTION], [SKIPPED; 2]),
+        (vec![SWAP_KEY, REWORD], [SKIPPED; 2]),
+        (vec![REWORD, shorter_key], [SKIPPED; 2]),
+        (vec![RETITLE, REWORD], [SKIPPED; 2]),
+        (vec![other_ask, &[("Nobody", "Every single one that is drawn")]], [SKIPPED; 2]),
+    ] {
+        let lesson = edited(QUORUM, &edits.concat());
+        for (choice, expected) in (1..).zip(expected) {
+            let progress = answered_quorum(choice);
+            for progress in [without_keys(&progress), progress] {
+                assert_eq!(outcomes(&progress, &lesson), [expected], "{edits:?}, {progress:?}");
             }
         }
-        assert_eq!(matched.matched_to(&matched.exercises), matched, "seed {seed}");
-        let undone = matched.matched_to(&progress.exercises);
-        assert_eq!(undone, progress, "seed {seed}: undoing the edits didn't restore the work");
     }
-    assert_default_seeds_cover(followed > 100 && lost > 100, (followed, lost));
+}
+
+#[test]
+fn new_key_after_an_edit_of_an_earlier_page_is_a_new_question() {
+    for earlier_edit in [EARLIER_ACTION, FIVE_ACCEPTORS] {
+        let lesson = edited(QUORUM, &[SWAP_KEY, earlier_edit].concat());
+        assert_eq!(outcomes(&answered_quorum(2), &lesson), [SKIPPED]);
+    }
+    let same_actions: Edits<'_> = &[("elect L0", " elect  L0;")];
+    let lesson = edited(QUORUM, &[SWAP_KEY, same_actions].concat());
+    assert_eq!(outcomes(&answered_quorum(2), &lesson), [RIGHT]);
+}
+
+#[test]
+fn corrected_grade_survives_a_later_edit_of_the_picked_choice() {
+    for later_edit in [FIX_CHOICE, &[("Two acceptrs", "2")]] {
+        let saved = open(&edited(QUORUM, SWAP_KEY), &answered_quorum(1)).saved_progress();
+        assert_eq!(outcomes(&saved, &edited(QUORUM, &[SWAP_KEY, later_edit].concat())), [WRONG]);
+    }
+}
+
+#[test]
+fn choices_that_are_almost_equal_keep_their_own_grades() {
+    for twin in ["Two acceptrs!", "Two acceptors"] {
+        let source = QUORUM.replace("Three acceptors", twin);
+        let saved = Tui::lesson(&edited(&source, &[])).press("> 2").saved_progress();
+        for edits in [&[], RETITLE, &[(twin, "Four")]] {
+            let reopened = open(&edited(&source, edits), &saved).saved_progress();
+            assert_eq!(outcomes(&reopened, &edited(&source, edits)), [WRONG], "{twin} {edits:?}");
+        }
+    }
+}
+
+#[test]
+fn short_word_or_number_is_never_a_typo() {
+    for (old, new) in
+        [("A slow p1a", "A slow p2a"), ("Step 2", "Step 3"), ("Is it one?", "Is it none?")]
+    {
+        let answered = Tui::lesson(&quiz(&[(old, "", old)])).press("1").saved_progress();
+        assert_eq!(outcomes(&answered, &quiz(&[(new, "", new)])), [SKIPPED], "{new}");
+    }
+}
+
+#[test]
+fn hidden_question_keeps_its_answer_to_itself_in_a_file_and_in_a_link() {
+    let version = |hidden: &str| {
+        let page = |title, say, right, wrong| {
+            format!(
+                r#"Page(title: "{title}", say: "{say}", hidden: {}, kind: Question(ask: "True or false?",
+                    position: 1, right: (text: "{right}", why: "."), wrong: [(text: "{wrong}", why: ".")]))"#,
+                title == hidden
+            )
+        };
+        let first = page("Majorities", "Any two majorities overlap.", "True", "False");
+        let second = page("One vote", "One vote chooses a command.", "False", "True");
+        edited(
+            &format!(r#"Lesson(format: 1, id: "w", title: "W", pages: [{first}, {second}])"#),
+            &[],
+        )
+    };
+    let files = ["One vote", "Majorities"].map(version);
+    let links = files.each_ref().map(|file| edited(&source_for_students(file), &[]));
+    for [before, after] in [files, links] {
+        let answered = Tui::lesson(&before).press("1").saved_progress();
+        for answered in [without_keys(&answered), answered] {
+            let saved = open(&after, &answered).does_not_show("has changed").saved_progress();
+            assert_eq!(outcomes(&saved, &after), [SKIPPED]);
+            assert_eq!(outcomes(&saved, &before), [RIGHT]);
+        }
+    }
+}
+
+#[test]
+fn answer_stays_with_its_choices_if_questions_that_ask_the_same_are_renumbered() {
+    let lesson = |claims: &[&str]| {
+        let page = |(number, claim): (usize, &&str)| {
+            format!(
+                r#"Page(title: "Q{number}", kind: Question(ask: "Which is true?", position: 1,
+                    right: (text: "{claim} holds", why: "."), wrong: [(text: "{claim} fails", why: ".")]))"#
+            )
+        };
+        let pages = claims.iter().enumerate().map(page).join(", ");
+        edited(&format!(r#"Lesson(format: 1, id: "w", title: "W", pages: [{pages}])"#), &[])
+    };
+    let answered = Tui::lesson(&lesson(&["Agreement", "Validity"])).press("1 > 2").saved_progress();
+    let renumbered = lesson(&["Termination", "Agreement", "Validity"]);
+    assert_eq!(outcomes(&answered, &renumbered), [SKIPPED, RIGHT, WRONG]);
+    let replaced =
+        lesson(&["Whatever every preempted leader eventually learns about another promise"]);
+    assert_eq!(outcomes(&answered, &replaced), [SKIPPED]);
+}
+
+#[test]
+fn student_is_told_once_if_an_exercise_needs_a_new_answer() {
+    let question = &WEEK_5[WEEK_5.find("Page(").unwrap()..WEEK_5.rfind("Page(").unwrap()];
+    let hide_task: Edits<'_> = &[(r#""Ellect L0","#, r#""Ellect L0", hidden: true,"#)];
+    let remove_question: Edits<'_> = &[(question, "")];
+    for (edits, has_notice) in [
+        (OTHER_QUESTION, true),
+        (OTHER_TASK, true),
+        (FIX_TITLES, false),
+        (hide_task, false),
+        (remove_question, false),
+    ] {
+        let mut tui = open(&week_5(edits), &finished_week_5());
+        assert_eq!(tui.text().contains("need a new answer"), has_notice, "{edits:?}");
+        let saved = tui.press("end").saved_progress();
+        open(&week_5(edits), &saved).does_not_show("has changed");
+    }
+    let unanswered = Tui::lesson(&week_5(&[])).saved_progress();
+    open(&week_5(OTHER_QUESTION), &unanswered).does_not_show("has changed");
 }

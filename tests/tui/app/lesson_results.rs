@@ -278,7 +278,7 @@ fn answer_is_graded_by_the_lesson_as_it_is_now() {
         ("Two.", ("Two.", "Three."), "right on the first try: Q"),
         ("Three.", ("Two.", "Three."), "wrong on the first try: Q (answered: Three.)"),
         ("Two.", ("Two", "Three"), "right on the first try: Q"),
-        ("Three.", ("Two", "Three"), "wrong on the first try: Q (answered: Three.)"),
+        ("Three.", ("Two", "Three"), "wrong on the first try: Q (answered: Three)"),
         ("Three.", ("Three!", "Three."), "wrong on the first try: Q (answered: Three.)"),
         // A choice is reworded.
         ("Three.", ("3.", "Two."), "right on the first try: Q"),

@@ -23,6 +23,7 @@ mod options_menu;
 mod plots;
 mod preemption;
 mod promised_effects;
+mod random_edits;
 mod rival_commands;
 mod safety_and_progress;
 mod sandbox;

@@ -18,7 +18,6 @@ use crate::engine::protocol::{Cluster, ProtocolOptions};
 use crate::engine::sim::{Action, ActionKind, Envelope, Setup, SetupError};
 use crate::engine::syntax::{FieldError, FileError, Scenario, has_ron_extension};
 use crate::engine::timeline::{RunTree, run_from_scenario_until_error, scenario_from_run};
-use crate::engine::wording::join_with_and;
 use crate::lesson::format::Lesson;
 use crate::lesson::{LessonFrame, LessonProgress, ShownRun, frames_for_page, lesson_frames};
 use crate::tui::scene::{SceneInput, has_folded_crowd};
@@ -395,21 +394,7 @@ impl Session {
     pub(super) fn opening_notice(&self) -> Option<String> {
         let notice = "You have a result in this lesson. Press <kbd>End</kbd> to see it.";
         let way_to_result = self.guide()?.needs_shortcut_to_result().then(|| notice.to_owned());
-        self.steps_set_aside_notice().or(way_to_result)
-    }
-
-    /// Returns a notice if some of the student's saved steps could not be restored because the
-    /// lesson has been edited.
-    pub(super) fn steps_set_aside_notice(&self) -> Option<String> {
-        let pages = self.guide()?.newly_outdated_pages();
-        if pages.is_empty() {
-            return None;
-        }
-        let titles = join_with_and(pages.iter().map(|title| format!("\"{title}\"")));
-        Some(format!(
-            "The lesson has changed. Your steps on {titles} no longer work, but they are kept in \
-             case it changes back."
-        ))
+        self.guide()?.edit_notice().or(way_to_result)
     }
 
     /// Returns the app command that `movement` translates to in this session, such as delivering

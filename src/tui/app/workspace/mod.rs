@@ -14,6 +14,7 @@ use super::effect::{Effect, FollowUp, UpdateResult};
 use super::input::InputError;
 use super::library::{ContentLibrary, SaveData, SaveFileKey};
 use super::session::free_play::{FreePlay, experiment, resume};
+use super::session::guide::Guide;
 use super::session::{Session, load_scenario};
 use crate::engine::syntax::{FileError, Scenario};
 use crate::lesson::format::Lesson;
@@ -308,7 +309,7 @@ impl Workspace {
         };
         self.sessions[0] = Session::lesson_with_progress(&lesson, &self.library, Some(&progress))?;
         self.mark_saved();
-        let notice = self.sessions[0].steps_set_aside_notice();
+        let notice = self.sessions[0].guide().and_then(Guide::edit_notice);
         Ok(notice.or_else(|| Some(format!("Reloaded {}.", lesson.file))))
     }
 

@@ -581,8 +581,8 @@ impl Guide {
         self.go_to_frame(0);
     }
 
-    /// Returns the titles of the pages whose steps [`Self::restore`] couldn't replay.
-    pub(crate) const fn newly_outdated_pages(&self) -> &BTreeSet<String> {
-        self.work.newly_outdated_pages()
+    /// Returns a notice if [`Self::restore`] has found that an edit affects the student's work.
+    pub(crate) fn edit_notice(&self) -> Option<String> {
+        self.work.edit_notice()
     }
 }

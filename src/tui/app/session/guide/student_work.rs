@@ -9,8 +9,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use itertools::{Itertools, chain};
+
 use crate::engine::sim::FileBudget;
 use crate::engine::timeline::RunTree;
+use crate::engine::wording::join_with_and;
 use crate::lesson::{
     ExerciseContents, ExerciseWork, ExercisesByTitle, FirstAnswer, Help, LessonFrame,
     LessonProgress, QuizChoice, SavedAttempt, frames_for_student_solution,
@@ -34,6 +37,8 @@ pub(super) struct StudentWork {
     outdated_attempts: BTreeSet<SavedAttempt>,
     /// The titles of the pages whose work became outdated when the lesson was opened.
     newly_outdated_pages: BTreeSet<String>,
+    /// Whether opening the lesson has set aside work because its exercise was replaced.
+    needs_new_answers: bool,
     exercises: ExercisesByTitle,
     set_aside: BTreeSet<ExerciseWork>,
 }
@@ -49,8 +54,19 @@ impl StudentWork {
         &self.frames
     }
 
-    pub(super) const fn newly_outdated_pages(&self) -> &BTreeSet<String> {
-        &self.newly_outdated_pages
+    /// Returns a notice if [`Self::restore`] has found that an edit affects the student's work.
+    pub(super) fn edit_notice(&self) -> Option<String> {
+        let titles = self.newly_outdated_pages.iter().map(|title| format!("\"{title}\""));
+        let outdated_steps = (titles.len() > 0).then(|| {
+            let titles = join_with_and(titles);
+            format!(
+                "Your steps on {titles} no longer work, but they are kept in case it changes back."
+            )
+        });
+        let new_answers =
+            self.needs_new_answers.then(|| "Some exercises need a new answer.".to_owned());
+        let effects = chain(outdated_steps, new_answers).join(" ");
+        (!effects.is_empty()).then(|| format!("The lesson has changed. {effects}"))
     }
 
     pub(super) fn clear(&mut self) {
@@ -61,6 +77,7 @@ impl StudentWork {
     /// the lesson. Work that was outdated earlier is tried again, but never overwrites newer work.
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
         self.clear();
+        self.needs_new_answers = saved.has_work_in_replaced_exercise(&self.frames[0].lesson);
         let saved = saved.matched_to(&self.exercises);
         self.set_aside = saved.set_aside;
         self.answers.clone_from(&saved.answers);
@@ -72,8 +89,10 @@ impl StudentWork {
                 let work =
                     SavedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
                 if !self.try_restore(&work, &mut budget) {
-                    // Say nothing about a hidden task, whose steps may well still work.
-                    self.newly_outdated_pages.extend(self.task_frame(page).map(|_| page.clone()));
+                    // Steps that merely exceed the budget may well still work.
+                    if budget.check_room().is_ok() {
+                        self.newly_outdated_pages.insert(page.clone());
+                    }
                     self.outdated_attempts.insert(work);
                 }
             }
