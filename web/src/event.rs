@@ -45,14 +45,10 @@ pub enum Event {
     /// The tab is being hidden, and may be closed without further warning.
     #[serde(rename = "hide")]
     TabHidden,
-    /// Another tab has written an entry of local storage.
+    /// Other tabs have written these entries of local storage. An empty string means that the entry
+    /// was removed.
     #[serde(rename = "stored")]
-    StoredByOtherTab {
-        /// The key of the entry.
-        key: String,
-        /// Its new contents, or an empty string if it was removed.
-        text: String,
-    },
+    StoredByOtherTab(BTreeMap<String, String>),
     /// Some writes to local storage have failed, or the last failed write has now succeeded.
     Unwritten {
         /// The keys of the entries that are still waiting to be written.

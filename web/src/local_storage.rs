@@ -12,6 +12,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use paxoscope::engine::syntax::Scenario;
+use paxoscope::lesson::LessonProgress;
 use paxoscope::lesson::format::{Lesson, is_lesson_source};
 use paxoscope::tui::app::{ContentLibrary, SaveData, SaveFileKey};
 
@@ -20,6 +21,8 @@ use crate::deflate;
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";
 const LESSON_PREFIX: &str = "lesson/";
+/// The key of a backup continues with a tab's id, a slash, and the key of the original entry.
+const BACKUP_PREFIX: &str = "unreadable/";
 /// The key of a special entry, whose value is the key of the most recently saved lesson progress.
 /// This entry is needed because local storage has no modification times.
 const LATEST_PROGRESS_KEY: &str = "latest-progress";
@@ -98,17 +101,20 @@ pub(crate) fn lesson_source_key(source: &str) -> Option<String> {
     Some(format!("{LESSON_PREFIX}{}", lesson.id))
 }
 
+/// Returns the runs and the progress in `entries`, skipping progress that doesn't parse.
+pub(crate) fn work_in(entries: &Entries) -> impl Iterator<Item = SaveData> {
+    let latest = entries.get(LATEST_PROGRESS_KEY).and_then(|key| entries.get_key_value(key));
+    // The library assumes that the last lesson progress it is given is the most recent, but
+    // `entries` is not ordered by time. So after all entries, return the `latest` entry again.
+    entries.iter().chain(latest).filter_map(|(key, text)| parse_for_listing(key, text))
+}
+
 /// Returns the runs, progress and lessons in `stored`, skipping progress and lessons that don't
 /// parse.
 pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     let mut library = ContentLibrary::default();
-    let latest = stored.get(LATEST_PROGRESS_KEY).and_then(|key| stored.get_key_value(key));
-    // The library assumes that the last lesson progress it is given is the most recent, but
-    // `stored` is not ordered by time. So after all entries, pass it the `latest` entry again.
-    for (key, text) in stored.iter().chain(latest) {
-        if let Some(data) = parse_for_listing(key, text) {
-            library.update_from_saved_data(&data);
-        }
+    for data in work_in(stored) {
+        library.update_from_saved_data(&data);
     }
     for (key, text) in stored {
         if let Some(id) = key.strip_prefix(LESSON_PREFIX)
@@ -122,9 +128,8 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
 
 /// This tab's copy of the runs and the lesson progress in local storage.
 ///
-/// Tabs never merge their work. If another tab writes a run that is open in this tab, this tab
-/// saves its further changes under a new name. If another tab saves progress in a lesson, that
-/// progress replaces this tab's.
+/// If another tab writes a run that is open in this tab, this tab saves its further changes under a
+/// new name. If another tab saves progress in a lesson, that progress replaces this tab's.
 #[derive(Default)]
 pub(crate) struct LocalStorage {
     entries: Entries,
@@ -133,8 +138,8 @@ pub(crate) struct LocalStorage {
 }
 
 impl LocalStorage {
-    pub(crate) fn new(entries: Entries) -> Self {
-        Self { entries, keys_written_here: BTreeSet::new() }
+    pub(crate) const fn entries(&self) -> &Entries {
+        &self.entries
     }
 
     /// Returns the writes that compress the runs that are stored as plain text, if those runs take
@@ -165,12 +170,11 @@ impl LocalStorage {
         self.entries.get(&key).map(|entry| plain_text(entry))
     }
 
-    /// Records an entry that another tab has written, and returns the work that the entry holds.
-    pub(crate) fn record_external_write(&mut self, key: String, text: String) -> Option<SaveData> {
-        let data = parse_for_listing(&key, &text);
-        self.keys_written_here.remove(&key);
-        self.entries.insert(key, text);
-        data
+    /// Records the `writes` of other tabs.
+    pub(crate) fn record_external_writes(&mut self, writes: &Entries) {
+        self.keys_written_here.retain(|key| !writes.contains_key(key));
+        self.entries.extend(writes.clone());
+        self.entries.retain(|_, text| !text.is_empty());
     }
 
     /// Forgets the run `name`, and returns the write that removes its entry.
@@ -191,7 +195,37 @@ impl LocalStorage {
         let old = self.entries.get(&key)?;
         let is_unreadable =
             !self.keys_written_here.contains(&key) && work.parse(&plain_text(old)).is_err();
-        is_unreadable.then(|| (format!("unreadable/{tab_id}/{key}"), old.clone()))
+        is_unreadable.then(|| (format!("{BACKUP_PREFIX}{tab_id}/{key}"), old.clone()))
+    }
+
+    /// Merges each backup of progress that now parses into that progress, and removes the backup.
+    /// Returns the writes that do so. A tab with an older version of Paxoscope makes such a backup
+    /// when it can't read what this version has saved.
+    pub(crate) fn merge_backups(&mut self) -> Entries {
+        let backups = self.entries.keys().filter(|key| key.starts_with(BACKUP_PREFIX));
+        let mut writes = Entries::new();
+        for backup_key in backups.cloned().collect::<Vec<_>>() {
+            if let Some((key, merged)) = self.merged_with_backup(&backup_key) {
+                self.entries.remove(&backup_key);
+                self.entries.insert(key.clone(), merged.to_ron());
+                writes.extend([(key, merged.to_ron()), (backup_key, String::new())]);
+            }
+        }
+        writes
+    }
+
+    /// Returns the key of the progress that `backup_key` is a backup of, and the merged progress.
+    fn merged_with_backup(&self, backup_key: &str) -> Option<(String, LessonProgress)> {
+        let (_tab_id, key) = backup_key.strip_prefix(BACKUP_PREFIX)?.split_once('/')?;
+        let backup = self.entries.get(backup_key).filter(|_| key.starts_with(PROGRESS_PREFIX))?;
+        let parse = |text| LessonProgress::parse(key, text).ok();
+        let merged = match self.entries.get(key) {
+            // Keep the backup for now, because the older tab is about to overwrite the original.
+            Some(text) if text == backup => return None,
+            Some(text) => parse(text)?.with_backup(&parse(backup)?),
+            None => parse(backup)?,
+        };
+        Some((key.to_owned(), merged))
     }
 
     /// Returns the writes that save `data`. Call [`Self::backup_entry_if_unreadable`] first.

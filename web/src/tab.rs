@@ -18,7 +18,7 @@ use serde::Serialize;
 use crate::event::{Event, Layout, Startup};
 use crate::history::{HistoryEntry, HistoryUpdate};
 use crate::link::{Link, MAX_LESSON_LINK_BYTES, MAX_RUN_LINK_BYTES};
-use crate::local_storage::{self, LocalStorage};
+use crate::local_storage::{self, Entries, LocalStorage};
 use crate::screen::{self, Screen};
 use crate::speech::{Speaker, Speech};
 
@@ -249,20 +249,7 @@ impl Tab {
             Event::Paste(text) => return Ok(self.app.paste(&text)),
             Event::Home => self.go_home(),
             Event::Share => self.share()?,
-            Event::StoredByOtherTab { key, text } if text.is_empty() => {
-                if let Some(SaveFileKey::Run(name)) = local_storage::parse_storage_key(&key) {
-                    self.storage.delete_run(&name);
-                    self.app.forget_run(&name);
-                }
-            }
-            Event::StoredByOtherTab { key, text } => {
-                if let Some(SaveFileKey::Run(name)) = local_storage::parse_storage_key(&key) {
-                    self.app.stop_saving_to_run_file(&name);
-                }
-                if let Some(data) = self.storage.record_external_write(key, text) {
-                    self.app.receive_other_windows_data(&data);
-                }
-            }
+            Event::StoredByOtherTab(writes) => self.receive_writes(writes),
             Event::Unwritten { keys, reason } => {
                 let files = keys.iter().filter_map(|key| local_storage::parse_storage_key(key));
                 self.app.set_unwritten_files(files.collect());
@@ -271,6 +258,24 @@ impl Tab {
             Event::Notice(notice) => self.app.notify(notice),
         }
         Ok(Vec::new())
+    }
+
+    /// Updates the app with the `writes` of other tabs.
+    fn receive_writes(&mut self, mut writes: Entries) {
+        self.storage.record_external_writes(&writes);
+        let merged = self.storage.merge_backups();
+        writes.extend(merged.clone());
+        self.response.writes.extend(merged);
+        for (key, text) in &writes {
+            match local_storage::parse_storage_key(key) {
+                Some(SaveFileKey::Run(name)) if text.is_empty() => self.app.forget_run(&name),
+                Some(SaveFileKey::Run(name)) => self.app.stop_saving_to_run_file(&name),
+                Some(SaveFileKey::LessonProgress(_)) | None => {}
+            }
+        }
+        for data in local_storage::work_in(&writes) {
+            self.app.receive_other_windows_data(&data);
+        }
     }
 
     const fn resize(&mut self, layout: Layout) {
@@ -341,11 +346,12 @@ impl Tab {
             is_in_browser: true,
             ..LaunchSettings::default()
         };
-        let mut app = App::new(local_storage::load_library(&startup.stored), settings);
+        self.storage.record_external_writes(&startup.stored);
+        self.response.writes.extend(self.storage.merge_backups());
+        let mut app = App::new(local_storage::load_library(self.storage.entries()), settings);
         app.set_input_device(self.app.input_device());
         app.set_unix_time(self.app.workspace().unix_time());
         self.app = app;
-        self.storage = LocalStorage::new(startup.stored);
         self.response.writes.extend(self.storage.compress_plain_runs());
         self.navigate(startup.entry)
     }

@@ -281,7 +281,7 @@ fn two_tabs_save_one_run_under_their_own_keys() {
     let mut second = first.reload();
     second.press("c A 1");
     let key = second.entry().open_work.clone().unwrap();
-    first.send(Event::StoredByOtherTab { text: browser.stored(&key), key });
+    first.send(Event::StoredByOtherTab([(key.clone(), browser.stored(&key))].into()));
     assert_eq!(first.reload().step_number(), 2);
     first.press("c A 2 space");
     for (tab, step) in [(first, "crash A2"), (second, "crash A1")] {
@@ -299,7 +299,7 @@ fn tab_continues_from_the_progress_that_another_tab_has_saved() {
     let attempts = |text: &str| LessonProgress::parse(key, text).unwrap().attempts;
     let text = browser.stored(key);
     assert_eq!(attempts(&text).len(), 1);
-    idle.send(Event::StoredByOtherTab { key: key.to_owned(), text: text.clone() });
+    idle.send(Event::StoredByOtherTab([(key.to_owned(), text.clone())].into()));
     idle.press("> >");
     assert_ne!(browser.stored(key), text);
     assert_eq!(attempts(&browser.stored(key)), attempts(&text));
@@ -409,6 +409,33 @@ fn unreadable_progress_is_backed_up_before_it_is_replaced() {
     assert!(LessonProgress::parse("slides", &browser.stored("progress/slides")).is_ok());
     let storage = browser.storage.borrow();
     assert!(storage.values().any(|text| *text == newer_format));
+}
+
+#[test]
+fn progress_that_an_older_tab_has_moved_to_a_backup_comes_back_once() {
+    const KEY: &str = "progress/fixture";
+    const BACKUP: &str = "unreadable/1/progress/fixture";
+    // A tab that is still open learns of the older tab's two writes in either order.
+    for order in [None, Some([KEY, BACKUP]), Some([BACKUP, KEY])] {
+        let browser = Browser::with_lesson();
+        let blank = browser.stored(KEY);
+        let mut tab = browser.open("#fixture");
+        tab.tap("Only L1.");
+        let writes = BTreeMap::from([(BACKUP, browser.stored(KEY)), (KEY, blank)]);
+        for key in order.unwrap_or([KEY, BACKUP]) {
+            browser.storage.borrow_mut().insert(key.to_owned(), writes[key].clone());
+            if order.is_some() {
+                tab.send(Event::StoredByOtherTab([(key.to_owned(), writes[key].clone())].into()));
+            }
+        }
+        let mut tab = if order.is_some() { tab } else { tab.reload() };
+        tab.press("end");
+        for tab in [&tab, &tab.reload()] {
+            assert!(tab.text().contains("1 wrong on the first try"), "{order:?} {}", tab.text());
+        }
+        tab.press("z y end");
+        assert!(tab.reload().text().contains("1 question: 1 skipped"), "{order:?}");
+    }
 }
 
 #[test]

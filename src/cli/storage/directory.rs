@@ -41,13 +41,19 @@ pub(crate) fn user_lesson_files() -> Vec<PathBuf> {
 
 /// Returns the paths of the RON files in `dir`, sorted by name.
 pub(crate) fn ron_files_in(dir: &Path) -> Vec<PathBuf> {
+    files_in(dir, |extension| extension == "ron")
+}
+
+fn files_in(dir: &Path, is_wanted_extension: fn(&str) -> bool) -> Vec<PathBuf> {
     let Ok(entries) = fs::read_dir(dir) else {
         return Vec::new();
     };
     entries
         .flatten()
         .map(|entry| entry.path())
-        .filter(|path| lowercase_extension(path).is_some_and(|extension| extension == "ron"))
+        .filter(|path| {
+            lowercase_extension(path).is_some_and(|extension| is_wanted_extension(&extension))
+        })
         // Reading a named pipe could block forever.
         .filter(|path| path.is_file())
         .sorted()
@@ -76,6 +82,11 @@ pub(super) fn file_stem(path: &Path) -> String {
 
 pub(super) fn progress_file_name(lesson_id: &str) -> String {
     format!("lesson-{lesson_id}.ron")
+}
+
+/// Returns the [backups](unused_backup_path) in `dir`, sorted by name.
+pub(super) fn backups_in(dir: &Path) -> Vec<PathBuf> {
+    files_in(dir, |extension| extension.trim_end_matches(char::is_numeric) == "old")
 }
 
 /// Returns `path` with the extension `.old`, or with `.old2`, `.old3` and so on if that file

@@ -5,14 +5,14 @@
 //! [baseline](crate::cli::storage).
 
 use std::fs::{File, TryLockError};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
-use std::{io, thread};
+use std::{fs, io, thread};
 
 use super::Worker;
-use crate::cli::file_io;
+use crate::cli::file_io::{self, IfExists};
 use crate::cli::storage::directory::{
-    PROGRESS_DIR, data_dir, file_stem, is_missing, progress_file_name,
+    PROGRESS_DIR, backups_in, data_dir, file_stem, is_missing, progress_file_name,
 };
 use crate::engine::syntax::FileError;
 use crate::lesson::LessonProgress;
@@ -25,8 +25,8 @@ const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(5);
 
 /// Reads every progress file, oldest first.
 pub(crate) fn read_all_progress() -> Vec<Result<SaveData, FileError>> {
-    let files = Worker::new(data_dir()).take_changed_files(PROGRESS_DIR);
-    files.iter().map(|path| read_progress(path)).collect()
+    let files = Worker::new(data_dir()).take_changed_progress_files();
+    files.iter().map(|path| read_progress(path).map(SaveData::LessonProgress)).collect()
 }
 
 impl Worker {
@@ -34,9 +34,9 @@ impl Worker {
     /// oldest first.
     pub(super) fn read_changed_progress(&mut self) -> Vec<SaveData> {
         let mut changes = Vec::new();
-        for path in self.take_changed_files(PROGRESS_DIR) {
+        for path in self.take_changed_progress_files() {
             match read_progress(&path) {
-                Ok(progress) => changes.push(progress),
+                Ok(progress) => changes.push(SaveData::LessonProgress(progress)),
                 // Mark the file as unseen, so that the next call tries again. A `chmod` can make
                 // the file readable without changing its modification time.
                 Err(_) => _ = self.seen_stamps.remove(&path),
@@ -45,18 +45,22 @@ impl Worker {
         changes
     }
 
+    /// Returns the progress files that are new or changed, after merging any backups into them.
+    fn take_changed_progress_files(&mut self) -> Vec<PathBuf> {
+        for backup in self.data_dir.iter().flat_map(|dir| backups_in(&dir.join(PROGRESS_DIR))) {
+            // A backup that can't be merged stays where it is, and the next call tries again.
+            let _ = merge_backup(&backup);
+        }
+        self.take_changed_files(PROGRESS_DIR)
+    }
+
     pub(super) fn merge_and_write_progress(
         &mut self,
         key: &SaveFileKey,
         path: &Path,
         our_progress: &LessonProgress,
     ) -> io::Result<()> {
-        // Fail only if another window holds the lock. On a file system without locks we save
-        // anyway, although two windows that write at the same time can then lose a change.
-        let lock = wait_for_lock(&path.with_file_name(PROGRESS_LOCK));
-        if let Err(TryLockError::WouldBlock) = lock {
-            return Err(io::Error::other("another window is still saving its progress"));
-        }
+        let _lock = lock_progress(path)?;
         let Some(on_disk) = self.read_progress_or_back_up(path)? else {
             return self.replace_file(path, &our_progress.to_ron());
         };
@@ -96,20 +100,49 @@ impl Worker {
     }
 }
 
+/// Merges `backup` into the progress file that it was made from, and deletes it. An older version
+/// of Paxoscope makes such a backup when it can't read what this version has saved.
+fn merge_backup(backup: &Path) -> io::Result<()> {
+    let read = |path| read_progress(path).map_err(io::Error::other);
+    let (path, earlier) = (backup.with_extension("ron"), read(backup)?);
+    let _lock = lock_progress(&path)?;
+    // Another window may have merged the backup while this one was waiting for the lock.
+    if is_missing(backup) {
+        return Ok(());
+    }
+    let merged = if is_missing(&path) { earlier } else { read(&path)?.with_backup(&earlier) };
+    file_io::write_atomically(&path, &merged.to_ron(), IfExists::Replace)?;
+    fs::remove_file(backup)
+}
+
 /// Reads a lesson's progress from `path`. Fails if the file is not named after its lesson, as
 /// happens when a sync tool leaves a copy such as `lesson-roles (conflict).ron`.
-fn read_progress(path: &Path) -> Result<SaveData, FileError> {
+fn read_progress(path: &Path) -> Result<LessonProgress, FileError> {
     let file = file_io::display_path(path);
     let progress = LessonProgress::parse(&file, &file_io::read_text(path)?)?;
     let name = progress_file_name(&progress.lesson);
-    if !path.ends_with(&name) {
+    if !path.with_extension("ron").ends_with(&name) {
         let message = format!(
             "this copy is ignored, because the lesson's progress is read only from {name}; \
              move the copy elsewhere"
         );
         return Err(FileError::new(&file, None, message));
     }
-    Ok(SaveData::LessonProgress(progress))
+    Ok(progress)
+}
+
+/// Locks the folder of the progress file `path` until the returned handle is dropped.
+///
+/// Fails only if another window holds the lock. On a file system without locks we go on without
+/// one, although two windows that write at the same time can then lose a change.
+fn lock_progress(path: &Path) -> io::Result<Option<File>> {
+    match wait_for_lock(&path.with_file_name(PROGRESS_LOCK)) {
+        Ok(file) => Ok(Some(file)),
+        Err(TryLockError::Error(_)) => Ok(None),
+        Err(TryLockError::WouldBlock) => {
+            Err(io::Error::other("another window is still saving its progress"))
+        }
+    }
 }
 
 /// Locks the file `path` until the returned handle is dropped. Waits at most [`LOCK_TIMEOUT`],
