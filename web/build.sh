@@ -60,7 +60,7 @@ while IFS= read -r line; do
     '{{style}}') cat web/page.css ;;
     '{{module}}') gzip -9 <"$module" | base64 ;;
     '{{notices}}') gzip -9 <web/notices.txt | base64 ;;
-    '{{script}}') cat web/page.js ;;
+    '{{script}}') cat web/page.js web/script/*.js ;;
     *) printf '%s\n' "$line" ;;
     esac
 done <web/page.html >"$page"

@@ -9,7 +9,7 @@ import { test } from "node:test"
 import axe from "axe-core"
 import { LAPTOP, PHONE, open, press, waitForAnimationEnd, waitForText } from "./chromium.mjs"
 
-// How long to wait for further announcements. It exceeds ANNOUNCEMENT_DELAY_MS in page.js.
+// How long to wait for further announcements. It exceeds ANNOUNCEMENT_DELAY_MS in speech.js.
 const SILENCE_MS = 400
 const ZOOMED_LAPTOP = { viewport: { width: 683, height: 325 }, deviceScaleFactor: 2 }
 
