@@ -2,8 +2,8 @@
 //!
 //! The caller reports key presses ([`App::handle_key`]) and elapsed time ([`App::tick`]), and
 //! performs the returned [`Effect`]s. A bound key or a click becomes an [`AppCommand`]. To see what
-//! each command does, read `App::update` in `app.rs`. The meaning of a [`Move`], such as Space or
-//! `z`, depends on the screen, so `update` passes it on to the open [`Session`].
+//! each command does, read `App::update` in `app/update.rs`. The meaning of a [`Move`], such as
+//! Space or `z`, depends on the screen, so `update` passes it on to the open [`Session`].
 //!
 //! | Module | Holds |
 //! |---|---|
@@ -16,8 +16,8 @@
 //! | `overlay` | The menus and prompts, of which at most one is open |
 //! | `key_bar` | The keys that a session offers in the bottom row |
 //!
-//! A type that owns state keeps its fields private and all its methods in one file. Code that needs
-//! no access to those fields is a plain function.
+//! A type that owns state keeps its fields private and all its methods in one module. Code that
+//! needs no access to those fields is a plain function.
 
 mod animation;
 mod app;
