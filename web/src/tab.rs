@@ -172,7 +172,7 @@ impl Tab {
         let link = match self.link_to_open_work() {
             Some(Link::Lesson { id, page }) => {
                 match custom_lessons.iter().find(|lesson| lesson.id == id) {
-                    Some(lesson) => Some(Link::File(source_for_students(lesson))),
+                    Some(lesson) => source_for_students(lesson).ok().map(Link::File),
                     None => Some(Link::Lesson { id, page }),
                 }
             }
@@ -424,17 +424,25 @@ impl Tab {
         Ok(effects)
     }
 
-    /// Creates a link to what is on screen, and stores it in the response. If a run is too long for
-    /// a link, the run is downloaded as a file instead.
+    /// Creates a link to what is on screen, and stores it in the response. If a run or a lesson is too
+    /// long for a link, it is downloaded as a file instead.
     fn share(&mut self) -> Result<(), Box<dyn Error>> {
         let session =
             self.app.session().ok_or("First open the lesson or the run that you want to share.")?;
         let lesson = session.frame().map(|frame| &frame.lesson);
         if let Some(lesson) = lesson.filter(|lesson| !built_in_lessons().contains(lesson)) {
-            let link = Link::File(source_for_students(lesson));
-            let fragment = link.to_fragment_if_fits(MAX_LESSON_LINK_BYTES).ok_or(
-                "This lesson is too long for a link. Please send your students the file instead.",
-            )?;
+            let text = source_for_students(lesson)?;
+            let Some(fragment) =
+                Link::File(text.clone()).to_fragment_if_fits(MAX_LESSON_LINK_BYTES)
+            else {
+                let name = format!("{}-for-students.ron", lesson.id);
+                self.response.download = Some(Download { name, text });
+                return Err(
+                    "This lesson is too long for a link, so a copy without your notes was \
+                    downloaded. Send your students that file."
+                        .into(),
+                );
+            };
             let notice = "Copied a link that contains this lesson, but no result.";
             self.response.link = Some(SharedLink { fragment, notice });
             return Ok(());

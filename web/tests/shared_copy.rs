@@ -35,7 +35,7 @@ fn guide(app: &App) -> &Guide {
 /// Plays `lesson` and its shared copy to their end, and compares every screen and the result. The
 /// student picks the first choice of each question, and has the steps of each task shown.
 fn assert_copy_plays_like(lesson: &Lesson) {
-    let mut apps = [open(lesson), open(&parse(&source_for_students(lesson)))];
+    let mut apps = [open(lesson), open(&parse(&source_for_students(lesson).unwrap()))];
     let press = |apps: &mut [App; 2], key: &str| {
         for app in &mut *apps {
             _ = app.handle_key(key.parse().unwrap());
@@ -60,10 +60,23 @@ fn copy_has_no_comments_no_notes_and_no_prose_of_hidden_pages() {
     let source = include_str!("private-parts.ron");
     for source in [source, &source.replace('\n', "\r\n"), source.trim_end()] {
         let lesson = parse(source);
-        let copy = source_for_students(&lesson);
+        let copy = source_for_students(&lesson).unwrap();
         assert!(!copy.contains("PRIVATE"), "{copy}");
-        assert_eq!(source_for_students(&parse(&copy)), copy);
+        assert_eq!(source_for_students(&parse(&copy)).unwrap(), copy);
         assert_copy_plays_like(&lesson);
+    }
+}
+
+#[test]
+fn bracket_or_quotation_mark_in_a_byte_literal_does_not_hide_a_note() {
+    for literal in ["b'('", "b'\"'", "b')'", r"b'\''", "b','"] {
+        let lesson = parse(&format!(
+            r#"Lesson(format: 1, id: "x", title: "X", cluster: (clients: {literal}),
+                pages: [Page(title: "A", notes: "PRIVATE")]) // PRIVATE"#
+        ));
+        let copy = source_for_students(&lesson).unwrap();
+        assert!(!copy.contains("PRIVATE"), "{copy}");
+        assert_eq!(parse(&copy).cluster, lesson.cluster);
     }
 }
 
@@ -80,7 +93,7 @@ fn hidden_pages_of_the_built_in_lessons_lose_all_their_markdown_and_still_run() 
     for lesson in built_in_lessons() {
         let source = lesson.source().replace("    Page(", "    Page(hidden: true,");
         let hidden = parse(&source.replacen("Page(hidden: true,", "Page(", 1));
-        let copy = parse(&source_for_students(&hidden));
+        let copy = parse(&source_for_students(&hidden).unwrap());
         let pages = format!("{:?}", &copy.pages[1..]);
         let count = |text: &str| pages.matches(text).count();
         assert!(count("MarkdownText(") > 0);

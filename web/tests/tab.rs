@@ -689,7 +689,7 @@ fn link_to_a_lesson_with_an_overlong_text_is_refused() {
 }
 
 #[test]
-fn lesson_too_long_for_a_link_says_to_send_the_file() {
+fn lesson_too_long_for_a_link_is_downloaded_without_its_notes() {
     let open = |id: &str| {
         let lesson = built_in_lessons().iter().find(|lesson| lesson.id == id);
         let mut tab = Browser::default().open("");
@@ -705,7 +705,10 @@ fn lesson_too_long_for_a_link_says_to_send_the_file() {
     tab.press("space");
     tab.send(Event::Share);
     assert_eq!(tab.response.link, None);
-    assert!(tab.text().contains("send your students the file"));
+    let download = tab.response.download.take().unwrap();
+    let copy = Lesson::parse(&download.name, &download.text).unwrap();
+    let notes = copy.pages.iter().filter_map(|page| page.notes.as_deref()).collect::<Vec<_>>();
+    assert!(notes.len() > 10 && notes.concat().is_empty(), "{notes:?}");
     assert_eq!(tab.entry().fragment, "");
     assert!(tab.reload().text().contains("2 of 39"));
 }

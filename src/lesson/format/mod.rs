@@ -22,5 +22,5 @@ pub use page::{
     Page, PageKind, PagePanel, PageStart, QuestionSpec, SlotStripSpec, TaskSpec, TimedPartSpec,
     TimedSpec,
 };
-pub use shared_copy::source_for_students;
+pub use shared_copy::{PrivatePartsRemain, source_for_students};
 pub(crate) use strings::PlaceInText;

@@ -1,7 +1,8 @@
-//! Removes the private parts of a lesson's source before it goes into a link, because students can
-//! extract the source from the link.
+//! Removes the private parts of a lesson's source before it is shared, because students can extract
+//! the source from a link.
 
 use super::lesson::Lesson;
+use super::page::Page;
 use super::tokens::{Token, tokens};
 
 const NOTES_FIELD: &str = "notes";
@@ -22,10 +23,31 @@ const PROSE_FIELDS: [&str; 12] = [
     "related_questions",
 ];
 
+/// The error for a lesson whose private parts couldn't be removed.
+#[derive(Debug, thiserror::Error)]
+#[error("Can't share this lesson, because its notes couldn't be removed. Write it in plainer RON.")]
+pub struct PrivatePartsRemain;
+
 /// Returns the source of `lesson` without its comments, and with empty strings in place of the
 /// speaker notes and the prose of hidden pages. That copy shows the same screens as the original.
 /// A hidden page keeps its title and its actions, because later pages can depend on them.
-pub fn source_for_students(lesson: &Lesson) -> String {
+///
+/// # Errors
+///
+/// Fails if the copy doesn't parse, or if it still has a note or the text of a hidden page. That
+/// could happen if the source used syntax that the parser knows, but our own scanner doesn't.
+pub fn source_for_students(lesson: &Lesson) -> Result<String, PrivatePartsRemain> {
+    let copy = without_private_parts(lesson);
+    let is_public = |page: &Page| {
+        page.notes.as_deref().is_none_or(str::is_empty) && (!page.hidden || page.say.is_empty())
+    };
+    match Lesson::parse(&lesson.file, &copy) {
+        Ok(parsed) if parsed.pages.iter().all(is_public) => Ok(copy),
+        Ok(_) | Err(_) => Err(PrivatePartsRemain),
+    }
+}
+
+fn without_private_parts(lesson: &Lesson) -> String {
     let mut place = Place::default();
     let mut copy = String::new();
     for (token, text) in tokens(lesson.source(), 0) {

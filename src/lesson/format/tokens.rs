@@ -8,7 +8,7 @@ pub(super) enum Token<'a> {
     String(StringLiteral<'a>),
     /// A block comment, or a line comment without its line break.
     Comment,
-    /// A name or a number.
+    /// A name, a number, or a character in single quotes, as in the byte literal `b'('`.
     Word,
     /// Any other character, such as a bracket or a space.
     Other,
@@ -26,7 +26,7 @@ pub(super) struct StringLiteral<'a> {
 }
 
 /// Returns the tokens of `source` from the byte offset `cursor` on, each with its text. The
-/// iterator stops at a string or a block comment that is never closed.
+/// iterator stops at a literal or a block comment that is never closed.
 pub(super) fn tokens(source: &str, mut cursor: usize) -> impl Iterator<Item = (Token<'_>, &str)> {
     from_fn(move || {
         let (token, length) = token_at(source, cursor)?;
@@ -50,6 +50,10 @@ fn token_at(source: &str, start: usize) -> Option<(Token<'_>, usize)> {
     }
     match rest.as_bytes() {
         [b'"', ..] => string_at(source, start, start, None),
+        [b'\'', ..] => {
+            let (end, _) = unescaped_chars(rest).skip(1).find(|&(_, char)| char == '\'')?;
+            Some((Token::Word, end + 1))
+        }
         [b'/', b'/', ..] => Some((Token::Comment, rest.find('\n').unwrap_or(rest.len()))),
         [b'/', b'*', ..] => Some((Token::Comment, block_comment_length(rest)?)),
         _ if word_length > 0 => Some((Token::Word, word_length)),

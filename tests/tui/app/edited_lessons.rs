@@ -197,7 +197,7 @@ fn older_answer_survives_a_link_in_which_its_question_is_hidden() {
     let mut older = finished_week_5();
     older.exercises.clear();
     let hidden = week_5(&[(r#"promisses?","#, r#"promisses?", hidden: true,"#)]);
-    let linked = Lesson::parse("link", &source_for_students(&hidden)).unwrap();
+    let linked = Lesson::parse("link", &source_for_students(&hidden).unwrap()).unwrap();
     let saved = open(&linked.into(), &older).saved_progress();
     assert_eq!(outcomes(&saved, &week_5(&[])), [RIGHT, SOLVED]);
 }
@@ -338,7 +338,7 @@ fn hidden_question_keeps_its_answer_to_itself_in_a_file_and_in_a_link() {
         )
     };
     let files = ["One vote", "Majorities"].map(version);
-    let links = files.each_ref().map(|file| edited(&source_for_students(file), &[]));
+    let links = files.each_ref().map(|file| edited(&source_for_students(file).unwrap(), &[]));
     for [before, after] in [files, links] {
         let answered = Tui::lesson(&before).press("1").saved_progress();
         for answered in [without_keys(&answered), answered] {

@@ -135,7 +135,7 @@ fn versions(pages: &[Draft]) -> [Lesson; 2] {
     let text =
         format!(r#"Lesson(format: 1, id: "w", title: "W", pages: [{pages} Page(title: "End")])"#);
     let file = Lesson::parse("w.ron", &text).unwrap();
-    let link = Lesson::parse("link", &source_for_students(&file)).unwrap();
+    let link = Lesson::parse("link", &source_for_students(&file).unwrap()).unwrap();
     [file, link]
 }
 
