@@ -11,10 +11,9 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use paxoscope::engine::syntax::Scenario;
 use paxoscope::lesson::LessonProgress;
 use paxoscope::lesson::format::{Lesson, is_lesson_source};
-use paxoscope::tui::app::{ContentLibrary, SaveData, SaveFileKey};
+use paxoscope::tui::app::{App, SaveData, SaveFileKey, SavedRun};
 
 use crate::deflate;
 
@@ -36,8 +35,6 @@ const MAX_RUN_BYTES: usize = 64 << 20;
 /// How much of a run is decompressed in order to list it. This holds the summary of any run that
 /// doesn't have hundreds of captions or names.
 const SUMMARY_BYTES: usize = 16 << 10;
-/// Runs in plain text are left as they are, unless they take more room than this in total.
-const MAX_PLAIN_RUN_BYTES: usize = 200_000;
 
 /// Entries of local storage, by key.
 pub(crate) type Entries = BTreeMap<String, String>;
@@ -59,24 +56,15 @@ pub(crate) fn parse_storage_key(key: &str) -> Option<SaveFileKey> {
     Some(SaveFileKey::LessonProgress(id.to_owned()))
 }
 
-/// Parses the work in an entry, except that it may skip a run's steps, because the list of saved
-/// runs doesn't need them. Returns `None` if the entry holds something else, if it was removed, or
-/// if it holds progress that doesn't parse.
-fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
-    match parse_storage_key(key).filter(|_| !text.is_empty())? {
-        SaveFileKey::Run(name) => Some(run_for_listing(&name, text)),
-        progress @ SaveFileKey::LessonProgress(_) => progress.parse(text).ok(),
-    }
-}
-
-fn run_for_listing(name: &str, entry: &str) -> SaveData {
-    if let Some(encoded) = entry.strip_prefix(COMPRESSED_PREFIX)
-        && let beginning = deflate::decompress_beginning(encoded, SUMMARY_BYTES)
-        && let Ok(summary) = Scenario::parse_summary_fields(name, &beginning)
-    {
-        return SaveData::Run(name.to_owned(), summary);
-    }
-    SaveData::run_for_listing(name, &plain_text(entry))
+/// Reads only as much of the run in `entry` as the list of saved runs needs.
+fn run_for_listing(name: &str, entry: &str) -> SavedRun {
+    let beginning = entry
+        .strip_prefix(COMPRESSED_PREFIX)
+        .map(|encoded| deflate::decompress_beginning(encoded, SUMMARY_BYTES));
+    let summary = beginning.map(|text| SavedRun::parse(name, &text));
+    summary
+        .filter(|run| !run.is_unreadable)
+        .unwrap_or_else(|| SavedRun::parse(name, &plain_text(entry)))
 }
 
 fn compress_run(text: &str) -> String {
@@ -101,29 +89,33 @@ pub(crate) fn lesson_source_key(source: &str) -> Option<String> {
     Some(format!("{LESSON_PREFIX}{}", lesson.id))
 }
 
-/// Returns the runs and the progress in `entries`, skipping progress that doesn't parse.
-pub(crate) fn work_in(entries: &Entries) -> impl Iterator<Item = SaveData> {
+/// Tells `app` about the runs, progress and lessons in `entries`, which this tab hasn't written. An
+/// empty entry has been removed. Progress and lessons that don't parse are skipped.
+pub(crate) fn pass_to_app(entries: &Entries, app: &mut App) {
     let latest = entries.get(LATEST_PROGRESS_KEY).and_then(|key| entries.get_key_value(key));
     // The library assumes that the last lesson progress it is given is the most recent, but
-    // `entries` is not ordered by time. So after all entries, return the `latest` entry again.
-    entries.iter().chain(latest).filter_map(|(key, text)| parse_for_listing(key, text))
-}
-
-/// Returns the runs, progress and lessons in `stored`, skipping progress and lessons that don't
-/// parse.
-pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
-    let mut library = ContentLibrary::default();
-    for data in work_in(stored) {
-        library.update_from_saved_data(&data);
-    }
-    for (key, text) in stored {
-        if let Some(id) = key.strip_prefix(LESSON_PREFIX)
-            && let Ok(lesson) = Lesson::parse(id, text)
-        {
-            library.add_or_replace_lesson_by_id(lesson);
+    // `entries` is not ordered by time. So after all entries, pass it the `latest` entry again.
+    for (key, text) in entries.iter().chain(latest) {
+        match (parse_storage_key(key), key.strip_prefix(LESSON_PREFIX)) {
+            (Some(SaveFileKey::Run(name)), _) if text.is_empty() => {
+                app.library_mut().forget_run(&name)
+            }
+            (Some(SaveFileKey::Run(name)), _) => {
+                app.stop_saving_to_run_file(&name);
+                app.library_mut().list_run(run_for_listing(&name, text));
+            }
+            (Some(progress @ SaveFileKey::LessonProgress(_)), _) => {
+                if let Ok(data) = progress.parse(text) {
+                    app.receive_other_windows_data(&data);
+                }
+            }
+            (None, Some(id)) => match Lesson::parse(id, text) {
+                Ok(lesson) => _ = app.library_mut().add_or_replace_lesson_by_id(lesson),
+                Err(_) => app.library_mut().remove_lesson(id),
+            },
+            (None, None) => {}
         }
     }
-    library
 }
 
 /// This tab's copy of the runs and the lesson progress in local storage.
@@ -138,19 +130,12 @@ pub(crate) struct LocalStorage {
 }
 
 impl LocalStorage {
-    pub(crate) const fn entries(&self) -> &Entries {
-        &self.entries
-    }
-
-    /// Returns the writes that compress the runs that are stored as plain text, if those runs take
-    /// much of the storage. Otherwise they could leave no room for new runs, or for progress.
+    /// Returns the writes that compress the runs that are stored as plain text. Such runs could
+    /// otherwise leave no room for new runs, or for progress.
     pub(crate) fn compress_plain_runs(&mut self) -> Entries {
         let plain_runs = self.entries.iter().filter(|(key, entry)| {
             key.starts_with(RUN_PREFIX) && !entry.starts_with(COMPRESSED_PREFIX)
         });
-        if plain_runs.clone().map(|(_, text)| text.len()).sum::<usize>() <= MAX_PLAIN_RUN_BYTES {
-            return Entries::new();
-        }
         let compress_if_shorter = |(key, text): (&String, &String)| {
             let entry = compress_run(text);
             (entry.len() < text.chars().count()).then(|| (key.clone(), entry))

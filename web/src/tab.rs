@@ -266,16 +266,7 @@ impl Tab {
         let merged = self.storage.merge_backups();
         writes.extend(merged.clone());
         self.response.writes.extend(merged);
-        for (key, text) in &writes {
-            match local_storage::parse_storage_key(key) {
-                Some(SaveFileKey::Run(name)) if text.is_empty() => self.app.forget_run(&name),
-                Some(SaveFileKey::Run(name)) => self.app.stop_saving_to_run_file(&name),
-                Some(SaveFileKey::LessonProgress(_)) | None => {}
-            }
-        }
-        for data in local_storage::work_in(&writes) {
-            self.app.receive_other_windows_data(&data);
-        }
+        local_storage::pass_to_app(&writes, &mut self.app);
     }
 
     const fn resize(&mut self, layout: Layout) {
@@ -346,12 +337,11 @@ impl Tab {
             is_in_browser: true,
             ..LaunchSettings::default()
         };
-        self.storage.record_external_writes(&startup.stored);
-        self.response.writes.extend(self.storage.merge_backups());
-        let mut app = App::new(local_storage::load_library(self.storage.entries()), settings);
+        let mut app = App::new(ContentLibrary::default(), settings);
         app.set_input_device(self.app.input_device());
         app.set_unix_time(self.app.workspace().unix_time());
         self.app = app;
+        self.receive_writes(startup.stored);
         self.response.writes.extend(self.storage.compress_plain_runs());
         self.navigate(startup.entry)
     }

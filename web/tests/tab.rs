@@ -714,6 +714,18 @@ fn lesson_too_long_for_a_link_is_downloaded_without_its_notes() {
 }
 
 #[test]
+fn tab_lists_the_lessons_that_other_tabs_have_added_edited_or_removed() {
+    let mut tab = Browser::default().open("");
+    for (text, title) in
+        [(LESSON, "Test lesson"), (&LESSON.replace("Test lesson", "Edited"), "Edited"), ("", "")]
+    {
+        tab.send(Event::StoredByOtherTab([("lesson/fixture".to_owned(), text.to_owned())].into()));
+        let lessons = tab.inner.app().workspace().library().custom_lessons();
+        assert_eq!(lessons.iter().map(|lesson| lesson.title.as_str()).collect::<String>(), title);
+    }
+}
+
+#[test]
 fn phone_keeps_warning_that_nothing_is_saved() {
     let mut tab = Browser::default().open("#roles").on_phone();
     let reason = Some("storage is blocked".to_owned());

@@ -73,7 +73,7 @@ impl Storage {
         let mut worker = Worker::new(data_dir);
         worker.remove_stale_temp_and_lock_files();
         for run in worker.read_changed_runs() {
-            app.receive_other_windows_data(&run);
+            app.library_mut().list_run(run);
         }
         for progress in app.workspace().library().all_progress() {
             let baseline = SaveData::LessonProgress(progress.clone());
@@ -164,22 +164,19 @@ impl Storage {
         report: &DiskReport,
         saved_since: &BTreeSet<SaveFileKey>,
     ) -> bool {
-        for data in &report.changes {
-            if saved_since.contains(&data.file_key()) {
-                continue;
-            }
+        for data in report.progress.iter().filter(|data| !saved_since.contains(&data.file_key())) {
             app.receive_other_windows_data(data);
-            if let SaveData::LessonProgress(_) = data {
-                let baseline = data.clone();
-                self.submit_job(|worker| worker.set_baseline(baseline));
-            }
+            let baseline = data.clone();
+            self.submit_job(|worker| worker.set_baseline(baseline));
         }
-        for stem in &report.deleted_runs {
-            if !saved_since.contains(&SaveFileKey::Run(stem.clone())) {
-                app.forget_run(stem);
-            }
+        let is_current = |stem: &String| !saved_since.contains(&SaveFileKey::Run(stem.clone()));
+        for run in report.runs.iter().filter(|run| is_current(&run.file_stem)) {
+            app.library_mut().list_run(run.clone());
         }
-        !report.changes.is_empty() || !report.deleted_runs.is_empty()
+        for stem in report.deleted_runs.iter().filter(|stem| is_current(stem)) {
+            app.library_mut().forget_run(stem);
+        }
+        !report.progress.is_empty() || !report.runs.is_empty() || !report.deleted_runs.is_empty()
     }
 
     /// Reloads the open lesson if `report` shows that its file has changed. Returns `true` if the

@@ -13,11 +13,8 @@ use crate::lesson::{LessonProgress, built_in_lessons};
 /// The id of the built-in slides.
 pub(super) const SLIDES_ID: &str = "slides";
 
-/// The start of the title that the list of saved runs shows for a file that can't be read.
-const UNREADABLE_RUN_TITLE: &str = "Unreadable file";
-
 /// A run in the data directory.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct SavedRun {
     /// The name of its file, without directory or extension.
     pub file_stem: String,
@@ -41,9 +38,19 @@ pub struct SavedRun {
     pub is_experiment: bool,
     /// Whether the program has prepared its steps and captions, as in a counterexample.
     pub is_prepared: bool,
+    /// Whether its file can't be read. It is listed anyway, so that opening it shows the error.
+    pub is_unreadable: bool,
 }
 
 impl SavedRun {
+    /// Reads only as much of `text`, the run `file_stem`, as the list of saved runs needs.
+    pub fn parse(file_stem: &str, text: &str) -> Self {
+        match Scenario::parse_summary_fields(file_stem, text) {
+            Ok(summary) => Self::new(file_stem.to_owned(), &summary),
+            Err(_) => Self::unreadable(file_stem),
+        }
+    }
+
     /// Creates an entry for the file `file_stem`. `scenario` need not include its actions, so
     /// [`Scenario::parse_summary_fields`] is enough.
     fn new(file_stem: String, scenario: &Scenario) -> Self {
@@ -60,12 +67,13 @@ impl SavedRun {
             is_experiment: experiment.is_some(),
             is_prepared: experiment.is_some_and(|saved| saved.is_prepared),
             captions: scenario.captions.iter().map(|caption| caption.text.clone()).collect(),
+            is_unreadable: false,
         }
     }
 
-    /// Returns `true` if this entry is the placeholder for a file that can't be read.
-    fn is_unreadable(&self) -> bool {
-        self.saved_at.is_none() && self.title.starts_with(UNREADABLE_RUN_TITLE)
+    fn unreadable(file_stem: &str) -> Self {
+        let title = format!("Unreadable file: {file_stem}");
+        Self { file_stem: file_stem.to_owned(), title, is_unreadable: true, ..Self::default() }
     }
 
     /// Returns the run's label for a list: its title, followed by a summary of its last step.
@@ -159,19 +167,16 @@ impl ContentLibrary {
         self.insert_custom_lesson(lesson)
     }
 
-    /// Adds `lesson`. If a built-in lesson has the same id, changes the id of the new lesson, so
-    /// that the two don't share their progress.
     fn insert_custom_lesson(&mut self, mut lesson: Lesson) -> Arc<Lesson> {
-        if built_in_lessons().iter().any(|built_in| built_in.id == lesson.id) {
-            lesson.id += "-2";
-        }
+        lesson.id = custom_id(&lesson.id);
         let lesson = Arc::new(lesson);
         self.custom_lessons.insert(0, Arc::clone(&lesson));
         lesson
     }
 
     /// Removes the custom lesson `id`. The progress in it is kept, in case it is added again.
-    pub(super) fn remove_lesson(&mut self, id: &str) {
+    pub fn remove_lesson(&mut self, id: &str) {
+        let id = custom_id(id);
         self.custom_lessons.retain(|lesson| lesson.id != id);
     }
 
@@ -272,8 +277,7 @@ impl ContentLibrary {
     /// Returns the run that the home screen's "Sandbox" item resumes: the newest saved run that is
     /// not an experiment.
     pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
-        // Skip the placeholders from `SaveData::unreadable_run`, which have neither a save time nor
-        // any actions.
+        // An unreadable run is skipped, because it has neither a save time nor any actions.
         self.saved_runs
             .iter()
             .find(|run| !run.is_experiment && (run.saved_at.is_some() || run.action_count > 0))
@@ -282,7 +286,7 @@ impl ContentLibrary {
     /// Returns a notice if any saved run can't be read. The sandbox can't resume such a run, so the
     /// user might otherwise think that it is gone.
     pub(super) fn unreadable_runs_notice(&self) -> Option<String> {
-        let count = self.saved_runs.iter().filter(|run| run.is_unreadable()).count();
+        let count = self.saved_runs.iter().filter(|run| run.is_unreadable).count();
         let runs = format_count(count, "saved run", "saved runs");
         (count > 0).then(|| format!("{runs} can't be opened. To see why, go to Saved runs."))
     }
@@ -301,28 +305,35 @@ impl ContentLibrary {
     /// until the run is opened.
     pub(super) fn mark_unreadable(&mut self, file_stem: &str) {
         if self.find_run(file_stem).is_some() {
-            self.update_from_saved_data(&SaveData::unreadable_run(file_stem));
+            self.list_run(SavedRun::unreadable(file_stem));
         }
     }
 
-    /// Updates the library with `data`. Runs are sorted by the save time stored inside each file,
-    /// so copying the files doesn't change their order. Lesson progress moves to the front of its
-    /// list.
+    /// Adds `run` to the saved runs, or replaces its entry. Runs are sorted by the save time stored
+    /// inside each file, so copying the files doesn't change their order.
+    pub fn list_run(&mut self, run: SavedRun) {
+        self.forget_run(&run.file_stem);
+        let newer_count = self.saved_runs.partition_point(|other| other.saved_at > run.saved_at);
+        self.saved_runs.insert(newer_count, run);
+    }
+
+    /// Updates the library with `data`. Lesson progress moves to the front of its list.
     pub fn update_from_saved_data(&mut self, data: &SaveData) {
         match data {
-            SaveData::Run(file_stem, scenario) => {
-                self.forget_run(file_stem);
-                let saved = SavedRun::new(file_stem.clone(), scenario);
-                let runs = &mut self.saved_runs;
-                let newer_count = runs.partition_point(|run| run.saved_at > saved.saved_at);
-                runs.insert(newer_count, saved);
-            }
+            SaveData::Run(stem, scenario) => self.list_run(SavedRun::new(stem.clone(), scenario)),
             SaveData::LessonProgress(progress) => {
                 self.lesson_progress.retain(|other| other.lesson != progress.lesson);
                 self.lesson_progress.insert(0, progress.clone());
             }
         }
     }
+}
+
+/// Returns the id under which the library lists a custom lesson. It differs from the lesson's own
+/// `id` if a built-in lesson has that one, so that the two don't share their progress.
+fn custom_id(id: &str) -> String {
+    let is_taken = built_in_lessons().iter().any(|built_in| built_in.id == id);
+    if is_taken { format!("{id}-2") } else { id.to_owned() }
 }
 
 /// The title of a run that the user has not named.
@@ -350,26 +361,6 @@ impl SaveData {
     /// The maximum length, in steps, of a run that is saved after every key press. Saving a longer
     /// run would delay the next key, so such a run is saved twice a second instead.
     pub const MAX_STEPS_TO_SAVE_AT_ONCE: usize = 1000;
-
-    /// Reads only as much of `text`, the run `file_stem`, as the list of saved runs needs. An
-    /// unreadable run gets a placeholder, so that the user can open it and see the error. Never
-    /// write the result to disk.
-    pub fn run_for_listing(file_stem: &str, text: &str) -> Self {
-        match Scenario::parse_summary_fields(file_stem, text) {
-            Ok(summary) => Self::Run(file_stem.to_owned(), summary),
-            Err(_) => Self::unreadable_run(file_stem),
-        }
-    }
-
-    /// Returns a placeholder that represents the unreadable file `file_stem` in the list of saved
-    /// runs.
-    fn unreadable_run(file_stem: &str) -> Self {
-        let scenario = Scenario {
-            title: format!("{UNREADABLE_RUN_TITLE}: {file_stem}"),
-            ..Scenario::default()
-        };
-        Self::Run(file_stem.to_owned(), scenario)
-    }
 
     /// Sets the save time of a run to `unix_time`. Does nothing for lesson progress.
     pub(super) fn set_time(&mut self, unix_time: u64) {

@@ -22,7 +22,7 @@ use super::disk_timeout::{DISK_TIMEOUT, disk_timeout_error};
 use super::run_lock::RunLock;
 use crate::cli::file_io;
 use crate::cli::file_io::IfExists;
-use crate::tui::app::{App, SaveData, SaveFileKey};
+use crate::tui::app::{App, SaveData, SaveFileKey, SavedRun};
 
 /// A closure that the app sends to run on the worker's thread.
 pub(super) type Job = Box<dyn FnOnce(&mut Worker) + Send>;
@@ -61,9 +61,10 @@ pub(super) struct DiskReport {
     pub(super) unwritten: BTreeSet<SaveFileKey>,
     /// A sentence that tells the user that a file was moved to a backup.
     pub(super) notice: Option<String>,
-    /// What other windows have saved, oldest first. A saved run may lack its recorded steps,
-    /// because the menu of saved runs needs only a summary.
-    pub(super) changes: Vec<SaveData>,
+    /// The lesson progress that other windows have saved, oldest first.
+    pub(super) progress: Vec<SaveData>,
+    /// The runs that other windows have saved.
+    pub(super) runs: Vec<SavedRun>,
     /// The file stems of the runs whose files have been deleted.
     pub(super) deleted_runs: Vec<String>,
     /// The path of the open custom lesson, with the file's modification time and length.
@@ -131,13 +132,13 @@ impl Worker {
         let error =
             write_error.or_else(|| is_report_overdue(request.asked_at).then(disk_timeout_error));
         self.set_open_files_and_release_closed_runs(request.files_open_in_app);
-        let mut changes = self.read_changed_progress();
-        let mut deleted_runs = Vec::new();
-        if request.should_scan_runs {
-            changes.extend(self.read_changed_runs());
-            deleted_runs = self.take_deleted_runs();
-        }
-        changes.retain(|data| {
+        let (runs, deleted_runs) = if request.should_scan_runs {
+            (self.read_changed_runs(), self.take_deleted_runs())
+        } else {
+            (Vec::new(), Vec::new())
+        };
+        let mut progress = self.read_changed_progress();
+        progress.retain(|data| {
             let key = data.file_key();
             !self.pending_writes.contains_key(&key) && self.baselines.get(&key) != Some(data)
         });
@@ -145,7 +146,8 @@ impl Worker {
             error: error.map(|error| error.to_string()),
             unwritten: self.pending_writes.keys().cloned().collect(),
             notice: self.notice.take(),
-            changes,
+            progress,
+            runs,
             deleted_runs,
             lesson_path_and_stamp: request.lesson_file.and_then(pair_with_file_stamp),
         }

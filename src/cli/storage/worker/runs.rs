@@ -10,17 +10,22 @@ use super::Worker;
 use crate::cli::file_io;
 use crate::cli::storage::directory::{RUNS_DIR, file_stem, is_missing, read_file_stamp};
 use crate::cli::storage::run_lock::RunLock;
-use crate::tui::app::{SaveData, SaveFileKey};
+use crate::tui::app::{SaveData, SaveFileKey, SavedRun};
 
 impl Worker {
-    pub(in crate::cli::storage) fn read_changed_runs(&mut self) -> Vec<SaveData> {
+    /// Lists the runs whose files are new or changed, except those that are waiting to be written.
+    pub(in crate::cli::storage) fn read_changed_runs(&mut self) -> Vec<SavedRun> {
         let files = self.take_changed_files(RUNS_DIR);
         let read = |path: &Path| {
             // A file that can't be read counts as empty, and is therefore listed as unreadable.
             let text = file_io::read_text(path).unwrap_or_default();
-            SaveData::run_for_listing(&file_stem(path), &text)
+            SavedRun::parse(&file_stem(path), &text)
         };
-        files.iter().map(|path| read(path)).collect()
+        files.iter().map(|path| read(path)).filter(|run| !self.is_pending(&run.file_stem)).collect()
+    }
+
+    fn is_pending(&self, stem: &str) -> bool {
+        self.pending_writes.contains_key(&SaveFileKey::Run(stem.to_owned()))
     }
 
     /// Returns the file stems of the runs whose files have disappeared since the last call. Runs
@@ -35,11 +40,7 @@ impl Worker {
             .cloned()
             .collect();
         self.seen_stamps.retain(|path, _| !deleted.contains(path));
-        deleted
-            .iter()
-            .map(|path| file_stem(path))
-            .filter(|stem| !self.pending_writes.contains_key(&SaveFileKey::Run(stem.clone())))
-            .collect()
+        deleted.iter().map(|path| file_stem(path)).filter(|stem| !self.is_pending(stem)).collect()
     }
 
     /// Tries to lock `run`, and returns the run's text along with the result of locking. The text

@@ -9,7 +9,7 @@ use crate::lesson::format::{Lesson, is_lesson_source};
 use crate::tui::app::effect::{Effect, EffectOutcome, FollowUp};
 use crate::tui::app::handlers::{autoplay, save_as};
 use crate::tui::app::input::InputDevice;
-use crate::tui::app::library::{SaveData, SaveFileKey};
+use crate::tui::app::library::{ContentLibrary, SaveData, SaveFileKey};
 use crate::tui::app::notice::Notice;
 use crate::tui::app::overlay::lists::{replace_file_picker, update_run_statuses};
 use crate::tui::app::overlay::menus;
@@ -192,14 +192,15 @@ impl App {
         if let Some(run) = self.workspace.library().find_run(file_stem) {
             self.notice = Notice::new(format!("Deleted \"{}\".", run.label()));
         }
-        self.forget_run(file_stem);
+        self.library_mut().forget_run(file_stem);
         // This fails if no saved run is left. The home menu then stays on screen.
         _ = self.return_to_saved_runs();
     }
 
-    /// Records that the saved run `file_stem` is gone.
-    pub fn forget_run(&mut self, file_stem: &str) {
-        self.workspace.forget_run(file_stem);
+    /// Returns the library, so that the front end can record which runs and lessons other windows
+    /// have added or removed. The open sessions are not affected.
+    pub const fn library_mut(&mut self) -> &mut ContentLibrary {
+        self.workspace.library_mut()
     }
 
     /// Records `data`, which another window has saved. Progress in the open lesson replaces this

@@ -203,7 +203,7 @@ impl App {
     }
 
     fn remove_lesson(&mut self, lesson: Arc<Lesson>) -> UpdateResult {
-        self.workspace.remove_lesson(&lesson.id);
+        self.library_mut().remove_lesson(&lesson.id);
         self.open_menu(Menu::Lessons)?;
         self.notify(format!("Removed \"{}\".", lesson.title));
         Ok(FollowUp::Effect(Effect::DeleteLesson(lesson)))

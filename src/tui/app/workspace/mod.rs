@@ -64,12 +64,8 @@ impl Workspace {
         &mut self.save_status
     }
 
-    pub(super) fn forget_run(&mut self, file_stem: &str) {
-        self.library.forget_run(file_stem);
-    }
-
-    pub(super) fn remove_lesson(&mut self, id: &str) {
-        self.library.remove_lesson(id);
+    pub(super) const fn library_mut(&mut self) -> &mut ContentLibrary {
+        &mut self.library
     }
 
     /// Returns the open sessions. The last one is on screen.
