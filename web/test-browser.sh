@@ -25,6 +25,8 @@ find_program() {
 }
 CHROMIUM=${CHROMIUM:-$(find_program chromium chromium-browser google-chrome)}
 GECKODRIVER=${GECKODRIVER:-$(find_program geckodriver)}
+# The test in WebKit is skipped unless its two programs are installed.
+WEBKIT_DRIVER=$(command -v xvfb-run >/dev/null && command -v WebKitWebDriver || true)
 
 if [[ -z ${PAXOSCOPE:-} ]]; then
     cargo build --locked
@@ -32,7 +34,7 @@ if [[ -z ${PAXOSCOPE:-} ]]; then
 fi
 
 PAGE_DIR=$(cd "$out" && pwd)
-export CHROMIUM GECKODRIVER PAXOSCOPE PAGE_DIR
+export CHROMIUM GECKODRIVER WEBKIT_DRIVER PAXOSCOPE PAGE_DIR
 cd web
 npm ci --silent
 npm test --silent

@@ -9,6 +9,8 @@ const MAX_CHARACTERS_OF_RUNS = 3_000_000
 let hasSaveError = false
 // The pending writes to local storage, by key. A write that fails stays here, and is retried.
 const unwritten = {}
+// The text of each entry as this tab has last read or written it, by key.
+const knownEntries = new Map()
 
 // Returns the result of `action`, or undefined if it throws. The storage and history APIs throw if
 // the browser blocks them, as it may in an iframe on a course's website.
@@ -25,22 +27,30 @@ function storedKeys() {
   return keys.filter(key => key.startsWith(STORAGE_PREFIX)).map(key => key.slice(STORAGE_PREFIX.length))
 }
 
-const storedLength = key => unlessBlocked(() => localStorage.getItem(STORAGE_PREFIX + key)?.length) ?? 0
+const storedText = key => unlessBlocked(() => localStorage.getItem(STORAGE_PREFIX + key)) ?? ""
+const storedLength = key => storedText(key).length
 
-function readEntries(keys) {
-  const entries = keys.map(key => [key, unlessBlocked(() => localStorage.getItem(STORAGE_PREFIX + key))])
-  return Object.fromEntries(entries.filter(([, text]) => text))
+// Returns the entries with `keys` that have changed since this tab last read or wrote them. An entry
+// that has been removed is an empty string.
+function readChanges(keys = [...storedKeys(), ...knownEntries.keys()]) {
+  const entries = keys.map(key => [key, storedText(key)])
+  const changes = entries.filter(([key, text]) => text !== (knownEntries.get(key) ?? ""))
+  for (const [key, text] of changes) knownEntries.set(key, text)
+  return Object.fromEntries(changes)
 }
 
-// Tells the app that another tab has written or removed an entry.
-function onStorage({ key, newValue }) {
-  if (!key?.startsWith(STORAGE_PREFIX)) return
-  const name = key.slice(STORAGE_PREFIX.length)
-  // Discard this tab's pending write of the entry, because a retry would undo the other tab's
-  // change.
-  delete unwritten[name]
-  send({ stored: { [name]: newValue ?? "" } })
+// Tells the app what other tabs have written or removed, among `keys` or else in all entries.
+function passOnChanges(keys) {
+  const stored = readChanges(keys)
+  if (Object.keys(stored).length === 0) return
+  // Discard this tab's pending writes of those entries, because a retry would undo the changes.
+  for (const key in stored) delete unwritten[key]
+  send({ stored })
   flushUnwritten()
+}
+
+function onStorage({ key }) {
+  if (key?.startsWith(STORAGE_PREFIX)) passOnChanges([key.slice(STORAGE_PREFIX.length)])
 }
 
 function onHide() {
@@ -60,8 +70,12 @@ function exceedsLimitOfRuns(key, text) {
 // Stores the entry, or removes it if `text` is empty. Returns whether that worked.
 function writeEntry(key, text) {
   return unlessBlocked(() => {
-    if (text) localStorage.setItem(STORAGE_PREFIX + key, text)
+    // WebKit counts two bytes for each character of a string that comes from JSON.parse. After a
+    // round trip through UTF-8, it counts one byte if the string is ASCII.
+    const copy = new TextDecoder("utf-8", { ignoreBOM: true }).decode(new TextEncoder().encode(text))
+    if (text) localStorage.setItem(STORAGE_PREFIX + key, copy)
     else localStorage.removeItem(STORAGE_PREFIX + key)
+    knownEntries.set(key, copy)
     return true
   })
 }

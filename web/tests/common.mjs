@@ -11,10 +11,12 @@ export const PAGE_FILE = join(process.env.PAGE_DIR, "paxoscope.html")
 export const LESSON_FILE = fileURLToPath(new URL("lesson.ron", import.meta.url))
 export const LESSON = readFileSync(LESSON_FILE, "utf8")
 
-// Serves the page, and returns its `url` and a function to `close` the server.
+// Serves the page, and returns its `url` and a function to `close` the server. The path /other has
+// another page of the same site.
 export async function servePage() {
   const html = readFileSync(PAGE_FILE)
-  const server = createServer((_, response) => response.setHeader("content-type", "text/html").end(html))
+  const server = createServer(({ url }, response) =>
+    response.setHeader("content-type", "text/html").end(url === "/other" ? "<p>Another page" : html))
   await new Promise(resolve => server.listen(0, "127.0.0.1", resolve))
   return { url: `http://127.0.0.1:${server.address().port}/`, close: () => server.close() }
 }

@@ -14,7 +14,7 @@ const FIRST_RELEASE_STORAGE = JSON.parse(readFileSync(new URL("../../tests/forma
 let fullRun
 
 // Returns the text of a timed run that is close to the limit on its steps.
-function fullTimedRun() {
+export function fullTimedRun() {
   if (fullRun) return fullRun
   const folder = mkdtempSync(join(tmpdir(), "paxoscope-"))
   const file = join(folder, "run.ron")
@@ -37,7 +37,7 @@ export function runsIn(storage) {
 }
 
 // Runs in the browser. Opens `text` as if it were a file that is dropped on the page.
-function dropFile(text) {
+export function dropFile(text) {
   const event = new Event("drop", { bubbles: true })
   event.dataTransfer = { files: [new File([text], "run.ron")] }
   document.body.dispatchEvent(event)
