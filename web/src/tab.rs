@@ -3,7 +3,7 @@
 //! The tab also keeps the browser's history up to date, and saves the user's
 //! [work](crate::local_storage) in local storage.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
 use std::time::Duration;
 
@@ -35,6 +35,8 @@ pub struct Response {
     /// Whether `page.js` must send [`Event::Tick`] to continue an animation, autoplay or model
     /// checking.
     pub is_animating: bool,
+    /// Whether `page.js` must send [`Event::Tick`] within a second, so that a long run gets saved.
+    pub has_postponed_save: bool,
     /// The text for a screen reader, or `None` if there is nothing to announce.
     pub speech: Option<Speech>,
     /// The change to the browser's history, if there is one.
@@ -77,6 +79,8 @@ pub struct Tab {
     has_just_stepped: bool,
     speaker: Speaker,
     storage: LocalStorage,
+    /// The work whose writes `page.js` has last reported as failed.
+    unwritten: BTreeSet<SaveFileKey>,
     history_entry: HistoryEntry,
     /// The response to the event that is being handled.
     response: Response,
@@ -91,6 +95,7 @@ impl Default for Tab {
             has_just_stepped: false,
             speaker: Speaker::default(),
             storage: LocalStorage::default(),
+            unwritten: BTreeSet::new(),
             history_entry: HistoryEntry::default(),
             response: Response::default(),
         }
@@ -130,6 +135,7 @@ impl Tab {
             screen,
             speech: self.speaker.after_event(&self.app),
             is_animating: self.app.needs_frequent_ticks(),
+            has_postponed_save: self.app.workspace().has_postponed_save(),
             history,
             ..std::mem::take(&mut self.response)
         }
@@ -252,7 +258,8 @@ impl Tab {
             Event::StoredByOtherTab(writes) => self.receive_writes(writes),
             Event::Unwritten { keys, reason } => {
                 let files = keys.iter().filter_map(|key| local_storage::parse_storage_key(key));
-                self.app.set_unwritten_files(files.collect());
+                self.unwritten = files.collect();
+                self.app.set_unwritten_files(self.unwritten.clone());
                 self.app.announce_if_save_error_changed(reason);
             }
             Event::Notice(notice) => self.app.notify(notice),
@@ -327,6 +334,8 @@ impl Tab {
             self.app.notify(notice);
         }
         self.response.writes.extend(self.storage.save(data));
+        // Assume that this write works, because `page.js` reports a failure at once.
+        self.app.set_unwritten_files(self.unwritten.clone());
     }
 
     fn start(&mut self, startup: Startup) -> EventResult {

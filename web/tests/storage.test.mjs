@@ -2,7 +2,7 @@
 import assert from "node:assert/strict"
 import { test } from "node:test"
 import { DESKTOP, PHONE, TABLET_LANDSCAPE, gridText, open, press, site, tap, waitForText } from "./chromium.mjs"
-import { runsIn, testReloads } from "./reloads.mjs"
+import { dropFile, fullTimedRun, runsIn, testReloads } from "./reloads.mjs"
 
 testReloads("Chromium", async () => {
   const page = await open("")
@@ -79,6 +79,18 @@ test("a tab keeps its steps when another tab continues the same run", async () =
     await waitForText(page, text)
   }
   assert.equal((await storedRuns(first)).length, 2)
+})
+
+test("a change to a long run is saved, or marked as not saved, without another key press", { timeout: 60_000 }, async () => {
+  const page = await open("", { ...DESKTOP, reducedMotion: "reduce" })
+  await page.evaluate(dropFile, fullTimedRun())
+  await waitForText(page, "step 2")
+  const addCaption = text => page.keyboard.type(`C${text}\n`)
+  await addCaption("kept")
+  while (!String(await storedRuns(page)).includes('"kept"')) await page.waitForTimeout(50)
+  await page.evaluate(fillStorage)
+  await addCaption(" and then made too long to fit")
+  await waitForText(page, "not saved")
 })
 
 // Returns the rows of the open list of saved runs.

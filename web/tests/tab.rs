@@ -726,6 +726,18 @@ fn tab_lists_the_lessons_that_other_tabs_have_added_edited_or_removed() {
 }
 
 #[test]
+fn lesson_is_not_marked_as_unsaved_because_of_a_run() {
+    let mut tab = Browser::default().open("#roles/6");
+    let reason = Some("there is no room".to_owned());
+    tab.send(Event::Unwritten { keys: vec!["run/long".to_owned()], reason });
+    for key in ["1", "end"] {
+        tab.press(key);
+        assert!(!tab.text().to_lowercase().contains("not saved"), "{}", tab.text());
+        assert!(!format!("{:?}", tab.response.speech).contains("Not saved"));
+    }
+}
+
+#[test]
 fn phone_keeps_warning_that_nothing_is_saved() {
     let mut tab = Browser::default().open("#roles").on_phone();
     let reason = Some("storage is blocked".to_owned());

@@ -146,7 +146,7 @@ impl Storage {
         let mut needs_redraw =
             self.pass_external_changes_to_app(app, &report, &awaited.saved_since);
         needs_redraw |= self.reload_lesson_if_changed(app, &report);
-        app.set_unwritten_files(&report.unwritten | &awaited.saved_since);
+        needs_redraw |= app.set_unwritten_files(&report.unwritten | &awaited.saved_since);
         let has_error_changed = app.announce_if_save_error_changed(report.error);
         needs_redraw |= has_error_changed;
         if let Some(notice) = report.notice {

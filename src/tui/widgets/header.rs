@@ -209,7 +209,7 @@ pub(super) fn rule_change_label(run_view: &RunView<'_>) -> Option<Span<'static>>
 }
 
 fn save_warning_spans(app: &App) -> Vec<Span<'static>> {
-    match app.save_error() {
+    match app.save_error_on_screen() {
         Some(_) => vec![Span::raw("  "), Span::styled(" not saved ", SELECTED)],
         None => Vec::new(),
     }

@@ -35,6 +35,14 @@ impl App {
         self.workspace.save_status().error()
     }
 
+    /// Returns [`Self::save_error`], unless it concerns only runs and lessons that aren't on screen.
+    pub fn save_error_on_screen(&self) -> Option<&str> {
+        let is_unsaved = |file| self.workspace.save_status().is_unsaved(file);
+        let is_affected =
+            self.session().is_none_or(|session| session.file().is_some_and(is_unsaved));
+        self.save_error().filter(|_| is_affected)
+    }
+
     /// Returns the home menu, which is on screen while no session is open.
     pub const fn home(&self) -> &Home {
         &self.home
@@ -136,7 +144,8 @@ impl App {
             && frame.shows_student_result()
             && self.overlay().is_none()
         {
-            let advice = self.settings.how_to_hand_in(&frame.lesson, self.save_error().is_none());
+            let advice =
+                self.settings.how_to_hand_in(&frame.lesson, self.save_error_on_screen().is_none());
             lines.push(StatusLine::new(StatusLineTopic::Explanation, advice));
         }
         let notice = self.notice.scrolled_text().or_else(|| self.workspace.failed_reload_notice());

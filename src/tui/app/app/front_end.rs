@@ -223,11 +223,13 @@ impl App {
     }
 
     /// Records that every [`Effect::Save`] so far has been written, except those of `files`. While
-    /// saving fails, the lists of runs mark these files as not saved.
-    pub fn set_unwritten_files(&mut self, files: BTreeSet<SaveFileKey>) {
-        if self.workspace.save_status_mut().set_unwritten(files) {
+    /// saving fails, these files are marked as not saved. Returns `true` if that changes any mark.
+    pub fn set_unwritten_files(&mut self, files: BTreeSet<SaveFileKey>) -> bool {
+        let has_changed = self.workspace.save_status_mut().set_unwritten(files);
+        if has_changed {
             self.update_open_list_of_runs();
         }
+        has_changed
     }
 
     fn update_open_list_of_runs(&mut self) {

@@ -50,6 +50,10 @@ impl Autosaver {
         self.saved_revision = None;
     }
 
+    pub(crate) fn has_changes(&self, session: &Session) -> bool {
+        self.saved_revision != Some(session.revision())
+    }
+
     /// Returns the data to write if `session` has changed since it was last saved, and marks the
     /// session as saved.
     pub(crate) fn take_changes(&mut self, session: &Session) -> Option<SaveData> {

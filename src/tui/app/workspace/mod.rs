@@ -366,6 +366,13 @@ impl Workspace {
         }
     }
 
+    /// Returns `true` if the run on screen has a change that a later [tick](super::App::tick) will
+    /// save.
+    pub fn has_postponed_save(&self) -> bool {
+        let run = self.sessions.last().filter(|session| session.guide().is_none());
+        run.is_some_and(|session| self.autosaver.has_changes(session))
+    }
+
     /// Advances time by `elapsed`. Twice a second, saves any changes and asks the caller to look
     /// for changed files.
     pub(super) fn tick(&mut self, elapsed: Duration) {

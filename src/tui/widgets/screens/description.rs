@@ -138,7 +138,7 @@ impl Description {
         let feedback = chain!(
             app.unreachable_votes().into_iter().flat_map(describe_votes),
             app.text_panel().as_ref().and_then(plain_text::feedback_passage),
-            app.save_error().map(|error| format!("Not saved: {error}.")),
+            app.save_error_on_screen().map(|error| format!("Not saved: {error}.")),
         );
         let hints = app.key_hints().into_iter();
         let hints = hints.filter(|hint| hint.availability == KeyAvailability::Available);

@@ -298,7 +298,7 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> PhoneSecti
     } else {
         vec![title.into(), status]
     };
-    let warning = app.save_error().map(|error| format!("Not saved: {error}."));
+    let warning = app.save_error_on_screen().map(|error| format!("Not saved: {error}."));
     lines.extend(warning.map(|text| Line::styled(text, FAULT)));
     PhoneSection::from_paragraphs(lines)
 }
