@@ -4,12 +4,15 @@ const WHEEL_PIXELS_PER_STEP = 40
 const FINGER_TOLERANCE_PIXELS = 8
 // A mouse that moves further than this while its button is down is selecting text.
 const MAX_CLICK_PIXELS = 6
+// A tap this close to a control is on its edge, because coordinates are rounded.
+const MAX_EDGE_PIXELS = 3
 // Two taps or clicks that are at most this far apart, in time and in place, are a double tap.
-const DOUBLE_TAP = { milliseconds: 300, pixels: 30 }
+// The time is the default of Windows, which is longer than that of phones.
+const DOUBLE_TAP = { milliseconds: 500, pixels: 30 }
 
 let wheelDistance = 0
 let mouseDown // The latest mousedown event.
-let lastTap // The latest tap or click that counted: its event, its label, and `hadResult`.
+let lastTap // The latest tap or click that counted: its event, its control, `neighbors` and `hadResult`.
 
 // Returns the first clickable area of the grid within `tolerance` pixels of the pointer.
 function areaAt({ clientX, clientY }, tolerance = 0) {
@@ -31,35 +34,60 @@ function clickedArea(click) {
 const pixelsBetween = (first, second) => Math.hypot(first.clientX - second.clientX, first.clientY - second.clientY)
 const isDrag = click => mouseDown !== undefined && pixelsBetween(click, mouseDown) > MAX_CLICK_PIXELS
 
-// Returns the `label` of the control that `click` hits, and whether that control `isPrimary`.
+// Returns the `label` of the control that `click` hits, and whether that control `isStep`, which
+// means that it takes a step or turns the page.
 function clickedControl(click) {
-  const element = click.target.closest("button, a, .scroll-hint")
-  if (element) return { label: element.textContent, isPrimary: element.matches(".primary") }
+  const element = click.target?.closest("button, a, .scroll-hint")
+  if (element) return { label: element.textContent, isStep: element.matches('[data-key="Space"]') }
   const area = clickedArea(click)
-  if (!area) return { label: "", isPrimary: false }
+  if (!area) return { label: "", isStep: false }
   const rows = [...ui.grid.children].slice(area.y, area.y + area.height)
-  return { label: rows.map(row => row.textContent.slice(area.x, area.x + area.width)).join(), isPrimary: area.isPrimary }
+  return { label: rows.map(row => row.textContent.slice(area.x, area.x + area.width)).join(), isStep: area.isStep }
+}
+
+// Returns the point inside the rectangle `box` that is nearest to `point`.
+const nearestPoint = (box, { clientX, clientY }) =>
+  ({ clientX: clamp(clientX, box.left + 1, box.right - 1), clientY: clamp(clientY, box.top + 1, box.bottom - 1) })
+
+// Returns the `box` and the `label` of each control that a double tap at `click` could reach. If
+// something covers a control, the label is that of the cover.
+function neighborsOf(click) {
+  const { left, top } = ui.grid.getBoundingClientRect()
+  const areas = clickAreas.map(({ x, y, width, height }) =>
+    new DOMRect(left + x * cellSize.width, top + y * cellSize.height, width * cellSize.width, height * cellSize.height))
+  const buttons = [...document.querySelectorAll("button")].map(button => button.getBoundingClientRect())
+  return [...buttons, ...areas].flatMap(box => {
+    const point = nearestPoint(box, click)
+    if (pixelsBetween(point, click) > DOUBLE_TAP.pixels) return []
+    const target = document.elementFromPoint(point.clientX, point.clientY)
+    return { box, label: clickedControl({ ...point, target }).label }
+  })
 }
 
 // Stops the second half of a double tap or a double click if the first half has put another control
 // under the pointer. The user hasn't seen that control, and it might record an answer or a hint.
 function ignoreAccidentalTap(event) {
-  // A click that comes from the keyboard or from a screen reader has a `detail` of 0.
+  // A click that comes from the keyboard has a `detail` of 0.
   if (event.detail === 0) return
-  const { label, isPrimary } = clickedControl(event)
-  const isDoubleTap = lastTap !== undefined
-    && event.timeStamp - lastTap.event.timeStamp <= DOUBLE_TAP.milliseconds
-    && pixelsBetween(event, lastTap.event) <= DOUBLE_TAP.pixels
-  // The primary button changes its label during ordinary paging, so its taps count all the same.
-  // The exception is a result that has just appeared, which the tap could close unread.
-  const isPaging = isPrimary && (result === null || lastTap?.hadResult)
-  if (isDoubleTap && label !== lastTap.label && !isPaging) {
-    event.preventDefault()
-    event.stopPropagation()
-    restoreFocusAfterClick(event)
-  } else {
-    lastTap = { event, label, hadResult: result !== null }
+  const control = clickedControl(event)
+  if (lastTap === undefined || !isAccidental(event, control)) {
+    lastTap = { event, ...control, neighbors: neighborsOf(event), hadResult: result !== null }
+    return
   }
+  event.preventDefault()
+  event.stopPropagation()
+  restoreFocusAfterClick(event)
+}
+
+function isAccidental(event, { label, isStep }) {
+  const isDoubleTap = event.timeStamp - lastTap.event.timeStamp <= DOUBLE_TAP.milliseconds
+    && pixelsBetween(event, lastTap.event) <= DOUBLE_TAP.pixels
+  const isHit = ({ box }) => pixelsBetween(nearestPoint(box, event), event) <= MAX_EDGE_PIXELS
+  const wasThere = label === lastTap.label || lastTap.neighbors.some(other => other.label === label && isHit(other))
+  // The button that takes a step changes its label during ordinary paging, so its taps count all the
+  // same. The exception is a result that has just appeared, which the tap could close unread.
+  const isPaging = isStep && lastTap.isStep && (result === null || lastTap.hadResult)
+  return isDoubleTap && !wasThere && !isPaging
 }
 
 // Returns the event for a click, or undefined if it hit nothing.

@@ -77,8 +77,8 @@ pub struct ClickArea {
     /// Whether the area is outlined while the mouse pointer is over it. This is `false` for the
     /// backdrop of a popup, and for a node's box that ignores clicks.
     pub has_outline: bool,
-    /// Whether a click takes the next step, like the toolbar's primary button.
-    pub is_primary: bool,
+    /// Whether a click takes the next step or turns the page, as Space does.
+    pub is_step: bool,
 }
 
 /// Returns the screen, and a list of what each clickable area or button does. [`ClickArea::target`]
@@ -130,7 +130,7 @@ pub(crate) fn render(
         width: area.width,
         height: area.height,
         has_outline: target != ClickTarget::Backdrop && !app.ignores_click_on(&target),
-        is_primary: target == ClickTarget::Key(Key::SPACE),
+        is_step: target == ClickTarget::Key(Key::SPACE),
         target: html::register_click_target(target, &mut targets),
     });
     let (toolbar, menu) = toolbar::buttons(app);

@@ -1,18 +1,20 @@
 // Tests double taps and quick taps in Chromium. Run it through web/test-browser.sh.
 import assert from "node:assert/strict"
 import { test } from "node:test"
-import { LAPTOP, gridText, open, positionOf, press, touchScreen, waitForText } from "./chromium.mjs"
+import { LAPTOP, dropLesson, gridText, open, positionOf, press, touchScreen, waitForText } from "./chromium.mjs"
+import { LESSON } from "./common.mjs"
 
 const PHONE = { ...touchScreen(390, 750), reducedMotion: "reduce", hasRealClickTimes: true }
 const WITH_MOUSE = { ...LAPTOP, reducedMotion: "reduce", hasRealClickTimes: true }
 
-// Taps or clicks `count` times at `[x, y]`. The events are stamped `gapMs` apart, so that the test
-// doesn't depend on the speed of the machine.
-async function tapRepeatedly(page, [x, y], { count = 2, gapMs = 100 } = {}) {
+// Taps or clicks `count` times at `[x, y]`, each time `stepX` pixels further right. The events are
+// stamped `gapMs` apart, so that the test doesn't depend on the speed of the machine. The default is
+// a relaxed double tap.
+async function tapRepeatedly(page, [x, y], { count = 2, gapMs = 340, stepX = 0 } = {}) {
   const devTools = await page.context().newCDPSession(page)
   const isTouch = await page.evaluate(() => navigator.maxTouchPoints > 0)
   const start = Date.now()
-  for (let index = 0; index < count; index++) {
+  for (let index = 0; index < count; index++, x += stepX) {
     const timestamp = (start + index * gapMs) / 1000
     if (isTouch) {
       await devTools.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x, y }], timestamp })
@@ -38,16 +40,16 @@ async function pointOn(page, part, label, fraction = 0.5) {
 const storedProgress = page => page.evaluate(() =>
   Object.entries(localStorage).filter(([key]) => key.includes("/progress/")).sort())
 
-// Asserts that a double tap leaves the same screen and the same saved progress as a single tap.
+// Asserts that a double or triple tap leaves the same screen and the same saved progress as a single tap.
 // `prepare` gets a new page, and returns the point to tap.
 async function assertDoubleTapCountsOnce(fragment, device, prepare) {
   const outcomes = []
-  for (const count of [1, 2]) {
+  for (const taps of [{ count: 1 }, { count: 2 }, { count: 3, gapMs: 200 }]) {
     const page = await open(fragment, device)
-    await tapRepeatedly(page, await prepare(page), { count })
+    await tapRepeatedly(page, await prepare(page), taps)
     outcomes.push([await page.innerText("main"), await storedProgress(page)])
   }
-  assert.deepEqual(outcomes[1], outcomes[0])
+  assert.deepEqual(outcomes, Array(3).fill(outcomes[0]))
 }
 
 test("a double tap on a message doesn't deliver the reply too", async () => {
@@ -56,7 +58,7 @@ test("a double tap on a message doesn't deliver the reply too", async () => {
 
 test("a second tap after a short pause delivers the reply", async () => {
   const page = await open("#leader-election/4", PHONE)
-  await tapRepeatedly(page, await pointOn(page, "#messages", "3 L1 → A2"), { gapMs: 400 })
+  await tapRepeatedly(page, await pointOn(page, "#messages", "3 L1 → A2"), { gapMs: 600 })
   assert.match(String(await storedProgress(page)), /deliver A2>L1/)
 })
 
@@ -65,6 +67,28 @@ test("a double tap on Next doesn't ask for a hint on the next page", async () =>
     await press(page, "PageDown")
     return pointOn(page, "#toolbar", "next", 0.05)
   })
+})
+
+test("a quick tap on a neighboring button that was already there counts", async () => {
+  const page = await open("#sandbox", PHONE)
+  await press(page, "c", "A", "0", "z", "c", "A", "1", "z", "c", "A", "2", "q", "5")
+  const selectedRow = () => page.innerText("#text .selected")
+  const first = await selectedRow()
+  const [x, y] = await pointOn(page, "#toolbar", "↓", 0.1)
+  const [neighborX] = await pointOn(page, "#toolbar", "↑", 0.9)
+  assert(x - neighborX < 30)
+  await tapRepeatedly(page, [x, y], { gapMs: 100, stepX: neighborX - x })
+  assert.equal(await selectedRow(), first)
+})
+
+test("a double tap on Delete or Remove leaves its question on the screen", async () => {
+  for (const [label, keys] of [[/^delete/, ["q", "2", "c", "A", "0", "q", "5"]], [/^remove/, ["q", "4"]]]) {
+    await assertDoubleTapCountsOnce("", PHONE, async page => {
+      await dropLesson(page, LESSON)
+      await press(page, ...keys)
+      return pointOn(page, "#toolbar", label, 0.9)
+    })
+  }
 })
 
 // Each list, with a URL fragment and the keys that open it, and the rows that lead to a question.
@@ -131,7 +155,7 @@ test("a button that an ignored click has hit doesn't keep the focus", async () =
   assert.equal(await page.evaluate(() => document.activeElement.id), "canvas")
 })
 
-test("a key or a screen reader can press a new button right after a tap", async () => {
+test("a key can press a new button right after a tap", async () => {
   const page = await open("#leader-election/4", PHONE)
   const [clientX, clientY] = await pointOn(page, "#messages", "3 L1 → A2")
   await page.evaluate(([clientX, clientY]) => {
