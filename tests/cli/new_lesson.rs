@@ -364,7 +364,7 @@ fn copy_that_keeps_the_id_is_listed_and_reported() {
     ] {
         let output = run(arguments);
         assert_eq!(output.code, Some(code), "{arguments:?}");
-        for part in ["a.ron", "b.ron", CLASH] {
+        for part in ["a.ron", "b.ron", CLASH, "move it to another folder. Otherwise"] {
             assert!(output.err.contains(part), "{arguments:?}: {}", output.err);
         }
     }

@@ -186,7 +186,8 @@ impl ContentLibrary {
         let files: Vec<_> = with_id.map(|lesson| lesson.file.clone()).sorted().collect();
         (files.len() > 1).then(|| {
             format!(
-                "{} have the same id, `{id}`, so they share one record of progress. Give each \
+                "{} have the same id, `{id}`, so they share one record of progress. If one is \
+                 an older version of the other, move it to another folder. Otherwise, give each \
                  lesson its own `id`.",
                 join_with_and(files)
             )
