@@ -20,11 +20,11 @@ const SAY: &str = "The leader has sent its proposal to every acceptor, and some 
 /// Each edit replaces one text with another in every question. The last one takes away the numbers
 /// that tell the questions apart, so that every answer fits every question.
 const EDITS: [(&str, &str); 5] = [
-    ("Question", "Exercise"),
+    ("Question ", "Exercise "),
     ("is chosen", "has been chosen"),
     ("acceptor", "aceptor"),
     ("Nothing", "No command"),
-    ("Question", "Twin"),
+    ("Question ", "Twin "),
 ];
 
 fn main() {
@@ -34,7 +34,7 @@ fn main() {
 /// Returns the progress of a student who has answered every question, and the lesson after `edit`.
 fn answers_and_edited_lesson((old, new): (&str, &str)) -> (LessonProgress, Lesson) {
     let page = |number| {
-        let slot = if new == "Twin" { 1 } else { number };
+        let slot = if new == "Twin " { 1 } else { number };
         format!(
             r#"Page(title: "Question {number}", say: "{SAY}", kind: Question(ask: "What is chosen for slot {slot}?",
                 right: (text: "Nothing", why: "."), wrong: [(text: "A", why: "."), (text: "B", why: ".")])),"#
