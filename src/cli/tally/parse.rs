@@ -32,7 +32,7 @@ pub(super) struct ResultLine {
 }
 
 /// The part of a [`ResultLine`] before the page's title.
-#[derive(PartialEq, Eq, Hash)]
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Head {
     /// The lesson's id.
     pub(super) lesson: String,

@@ -1,6 +1,6 @@
 //! Reads the results in a file that a student has handed in, or that a form has exported.
 
-use std::collections::HashSet;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use mail_parser::{Message, MessageParser, PartType};
@@ -48,7 +48,7 @@ fn lines_in_email(email: Message<'_>) -> Vec<ResultLine> {
             .into_iter()
             .map(|parts| parts.iter().flat_map(lines_in_part).collect::<Vec<_>>());
         let body = bodies.find(|lines| !lines.is_empty()).unwrap_or_default();
-        let in_body: HashSet<_> = body.iter().map(|line| &line.head).collect();
+        let in_body: BTreeSet<_> = body.iter().map(|line| &line.head).collect();
         let is_new = |file: &Vec<ResultLine>| file.iter().any(|line| !in_body.contains(&line.head));
         lines.extend(email.attachments.iter().map(lines_in_part).filter(is_new).flatten());
         lines.extend(body);

@@ -16,7 +16,6 @@ use crate::lesson::format::{Lesson, Page, escape_markdown, strip_inline_markdown
     Eq,
     PartialOrd,
     Ord,
-    Hash,
     Debug,
     strum::Display,
     strum::IntoStaticStr,

@@ -21,7 +21,7 @@ fn words_in(text: &str) -> impl Iterator<Item = &str> {
 pub(super) struct Phrase<'a> {
     characters: String,
     words: Vec<&'a str>,
-    /// The characters that are not in a word, such as the `<` in "b < ballot_num".
+    /// The characters that are not in a word, such as the `<` in `b < ballot_num`.
     symbols: String,
 }
 

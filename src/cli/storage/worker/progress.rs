@@ -111,7 +111,7 @@ fn merge_backup(backup: &Path) -> io::Result<()> {
         return Ok(());
     }
     let merged = if is_missing(&path) { earlier } else { read(&path)?.with_backup(&earlier) };
-    file_io::write_atomically(&path, &merged.to_ron(), IfExists::Replace)?;
+    file_io::write_atomically(&path, merged.to_ron(), IfExists::Replace)?;
     fs::remove_file(backup)
 }
 

@@ -10,7 +10,7 @@ use super::Worker;
 use crate::cli::file_io;
 use crate::cli::storage::directory::{RUNS_DIR, file_stem, is_missing, read_file_stamp};
 use crate::cli::storage::run_lock::RunLock;
-use crate::tui::app::{SaveData, SaveFileKey, SavedRun};
+use crate::tui::app::{SaveFileKey, SavedRun};
 
 impl Worker {
     /// Lists the runs whose files are new or changed, except those that are waiting to be written.
