@@ -84,7 +84,15 @@ impl LogDiagnostic {
             .elements(notes.map(|(name, text)| Level::NOTE.with_name(name).message(text)));
         // Excerpts are already short enough; the renderer must not cut them again.
         let body = Renderer::plain().term_width(usize::from(u16::MAX)).render(&[group]);
+        // The renderer separates two snippets with `:::`, as if they came from different files.
+        let margin = self.margin();
+        let body = body.replace(&format!("\n{margin} |\n{margin}::: \n"), "\n...\n");
         format!("error: {}\n{}\n{body}", self.message, self.location(file_name))
+    }
+
+    /// Returns as many spaces as the highest quoted line number has digits.
+    fn margin(&self) -> String {
+        " ".repeat(self.line_number().map_or(0, |number| number.to_string().len()))
     }
 
     /// Returns the line below the headline, such as ` --> run.log:6:55`. The renderer would give
@@ -94,9 +102,8 @@ impl LogDiagnostic {
         let Some(Excerpt { line_number, text, highlight, .. }) = &self.offending else {
             return format!("--> {path}");
         };
-        let margin = " ".repeat(line_number.to_string().len());
         let column = text[..highlight.start].chars().count() + 1;
-        format!("{margin}--> {path}:{line_number}:{column}")
+        format!("{}--> {path}:{line_number}:{column}", self.margin())
     }
 }
 

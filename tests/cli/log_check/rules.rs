@@ -165,8 +165,7 @@ fn proposing_a_lower_ballots_command_cites_the_conflicting_promises() {
    |                                                           ------------- A0 had voted for "A" in ballot [0, 0]
 11 | {"event":"promise","node":"A1","ballot":[1,0],"accepted":[[[0,1],1,"B"]]}
    |                                                           ------------- A1 had voted for "B" in ballot [0, 1]
-   |
-  :::
+...
 14 | {"event":"propose","node":"L0","ballot":[1,0],"slot":1,"command":"A"}
    |                                                                  ^^^
    |
