@@ -100,7 +100,9 @@ impl AcceptorRecord {
         ballot: LogBallot,
         line: &LogLine,
     ) -> CheckResult {
-        self.check_and_raise_ballot(ballot, LogRule::PromiseNotBelowBallot, "promises", line)
+        self.check_and_raise_ballot(ballot, "promises", line, |message| {
+            LogError::violation(LogRule::PromiseNotBelowBallot, message)
+        })
     }
 
     /// Checks and records a promise whose ballot and entries have already been checked.
@@ -128,20 +130,17 @@ impl AcceptorRecord {
         Ok(())
     }
 
-    /// Checks and records a vote. Returns `false` if it repeats an earlier one.
+    /// Checks and records a vote. Returns `false` if it repeats an earlier one. `owns_ballot` says
+    /// whether the voter is also the leader that has proposed in the vote's ballot.
     pub(super) fn check_and_record_vote(
         &mut self,
         event: &PValueEvent,
+        owns_ballot: bool,
         line: &LogLine,
     ) -> Result<bool, LogError> {
         let PValueEvent { ballot, slot, .. } = *event;
-        let rule = LogRule::VoteNotBelowBallot;
-        self.check_and_raise_ballot(ballot, rule, "votes in", line).map_err(|error| {
-            let help = format!(
-                "if {} only copied this entry, and no leader counts it as a vote, don't log it",
-                self.name
-            );
-            error.with_note(NoteKind::Help, help)
+        self.check_and_raise_ballot(ballot, "votes in", line, |message| {
+            vote_below_ballot_error(message, &event.node, owns_ballot)
         })?;
         if self.votes_in(slot).last().is_some_and(|highest| highest.ballot == ballot) {
             return Ok(false);
@@ -153,19 +152,21 @@ impl AcceptorRecord {
         Ok(true)
     }
 
+    /// Raises the current ballot to `ballot`. If `ballot` is lower, returns the error that
+    /// `violation` makes from a headline, and quotes both ballots in it.
     fn check_and_raise_ballot(
         &mut self,
         ballot: LogBallot,
-        rule: LogRule,
         verb: &str,
         line: &LogLine,
+        violation: impl FnOnce(&str) -> LogError,
     ) -> CheckResult {
         match &self.current_ballot {
             Some((current, earlier)) if ballot < *current => {
                 let name = &self.name;
                 let message =
                     format!("{name} {verb} ballot {ballot}, below its current ballot {current}");
-                Err(LogError::violation(rule, message)
+                Err(violation(&message)
                     .with_offending_span(line.field_span("ballot"))
                     .with_evidence(
                         earlier.field_span("ballot"),
@@ -249,6 +250,24 @@ impl AcceptorRecord {
         }
         Err(error)
     }
+}
+
+/// Returns the error for a vote below the current ballot of `voter`.
+fn vote_below_ballot_error(message: &str, voter: &str, owns_ballot: bool) -> LogError {
+    let rule = LogRule::VoteNotBelowBallot;
+    if owns_ballot {
+        let causes = format!(
+            "a server staying leader after it promises a higher ballot and then counting its own \
+             vote, {}",
+            rule.usual_causes()
+        );
+        return LogError::violation_with_causes(rule, message, &causes);
+    }
+    let help = format!(
+        "if {} only copied this entry, and no leader counts it as a vote, don't log it",
+        sanitize_node_name(voter)
+    );
+    LogError::violation(rule, message).with_note(NoteKind::Help, help)
 }
 
 /// Returns the highest entry of `accepted` in each slot, in ascending order of slot.

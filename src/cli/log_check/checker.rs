@@ -131,7 +131,8 @@ impl Checker {
         let Some(acceptor) = self.acceptors.get_mut(node) else {
             return Err(self.cluster.unknown_acceptor_error(node, EventKind::Vote, line));
         };
-        let is_new = acceptor.check_and_record_vote(vote, line)?;
+        let owns_ballot = self.proposals.ballot_owner(vote.ballot) == Some(node);
+        let is_new = acceptor.check_and_record_vote(vote, owns_ballot, line)?;
         self.match_or_record_proposal(&vote.to_pvalue(), Mention::Vote, line)?;
         if is_new && self.proposals.add_vote(vote.slot, vote.ballot) >= self.cluster.phase2_quorum {
             self.chosen.insert_if_absent(vote.slot, &vote.command, line);

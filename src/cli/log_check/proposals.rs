@@ -154,6 +154,11 @@ impl Proposals {
         proposal.vote_count
     }
 
+    /// Returns the leader that has made an explicit proposal in `ballot`, if there is one.
+    pub(super) fn ballot_owner(&self, ballot: LogBallot) -> Option<&str> {
+        self.ballot_owners.get(&ballot).map(|(leader, _)| leader.as_str())
+    }
+
     /// Checks that `node` is the only leader that proposes in `ballot`. The error names both
     /// leaders, because either one may be at fault.
     pub(super) fn check_and_record_ballot_owner(

@@ -410,3 +410,15 @@ fn usual_causes_of_a_missing_quorum_begin_with_its_size() {
         assert!(text.contains("usual causes: using a quorum that is too small"), "{text}");
     }
 }
+
+#[test]
+fn deposed_leader_that_votes_in_its_own_ballot_is_not_told_to_stop_logging_the_vote() {
+    let log = Log::new().elect().propose("A0", [0, 0], 1, "A");
+    let log = log.promise("A0", [1, 2], &[]).promise("A1", [1, 2], &[]);
+    for (voter, owns_ballot) in [("A0", true), ("A1", false)] {
+        let log = log.clone().vote(voter, [0, 0], 1, "A");
+        let text = log.assert_breaks(LogRule::VoteNotBelowBallot);
+        assert_eq!(text.contains("counting its own vote"), owns_ballot, "{text}");
+        assert_eq!(text.contains("don't log it"), !owns_ballot, "{text}");
+    }
+}
