@@ -218,16 +218,21 @@ impl LogLine {
         list.json_children().get(index).copied().unwrap_or(list)
     }
 
-    /// Returns the pvalue that this `promise` line reports for `ballot` and `slot`, or the whole
-    /// `accepted` list if there is none.
+    /// Returns the entry with which this `promise` line reports the pvalue of `ballot` and `slot`.
+    /// That is the pvalue itself in `accepted`, or else the slot's entry in `chosen`. Returns the
+    /// whole `accepted` list if there is neither.
     pub(super) fn reported_pvalue_span(&self, ballot: LogBallot, slot: LogSlot) -> Span<'_> {
-        let accepted = self.field_span("accepted");
-        let is_match = |span: &Span<'_>| {
+        let is_pvalue = |span: &Span<'_>| {
             span.parse_json().is_some_and(|LogPValue(vote_ballot, vote_slot, _)| {
                 (vote_ballot, vote_slot) == (ballot, slot)
             })
         };
-        accepted.json_children().into_iter().find(is_match).unwrap_or(accepted)
+        let is_decision = |span: &Span<'_>| {
+            span.parse_json::<(LogSlot, IgnoredAny)>().is_some_and(|(decided, _)| decided == slot)
+        };
+        let [accepted, chosen] = ["accepted", "chosen"].map(|name| self.field_span(name));
+        let pvalue = accepted.json_children().into_iter().find(is_pvalue);
+        pvalue.or_else(|| chosen.json_children().into_iter().find(is_decision)).unwrap_or(accepted)
     }
 }
 

@@ -422,3 +422,16 @@ fn deposed_leader_that_votes_in_its_own_ballot_is_not_told_to_stop_logging_the_v
         assert_eq!(text.contains("don't log it"), !owns_ballot, "{text}");
     }
 }
+
+#[test]
+fn vote_that_a_promise_reports_as_chosen_is_underlined_in_that_list() {
+    let promise = json!({"event": "promise", "node": "A0", "ballot": [1, 1], "accepted": [],
+        "chosen": [[1, "A"], [2, "B"]]});
+    let log = Log::new().elect().choose(1, "A").choose(2, "B").line(promise);
+    let log = log.promise("A2", [1, 1], &[]).propose("L1", [1, 1], 2, "C");
+    let text = log.assert_breaks(LogRule::HighestReportedCommand);
+    let lines: Vec<_> = text.lines().collect();
+    let label = lines.iter().position(|line| line.contains("A0 had voted")).unwrap();
+    let underline = lines[label].find('-').unwrap()..=lines[label].rfind('-').unwrap();
+    assert_eq!(&lines[label - 1][underline], r#"[2,"B"]"#, "{text}");
+}
