@@ -8,6 +8,7 @@ use strum::VariantArray;
 
 use super::diagnostic::{CheckResult, LogError, NoteKind};
 use super::event::{EventKind, LogBallot, LogEvent, LogLine, LogPValue, LogSlot, Span};
+use crate::engine::syntax::CURLY_QUOTATION_MARKS;
 
 /// Maximum length of a line of a log, without its newline. Parsing a line can take many times its
 /// size in memory.
@@ -18,7 +19,6 @@ pub const MAX_LOG_LINE_BYTES: usize = 16 << 20;
 /// start at an even or an odd byte.
 const MISREAD_EVENT: [(&str, &str); 3] =
     [("e\0v\0e\0n\0t", "UTF-16"), ("\u{7665}\u{6e65}", "UTF-8"), ("\u{6576}\u{746e}", "UTF-8")];
-const CURLY_QUOTATION_MARKS: [char; 5] = ['“', '”', '„', '‘', '’'];
 
 pub(super) struct LogReader<R> {
     input: R,

@@ -46,6 +46,8 @@ pub(crate) use error::{
 };
 pub(crate) use field_path::PathSegment;
 pub(crate) use reach::{example_reach_query, resembles_reach_query};
-pub(crate) use ron_error::{BACKSLASH_ADVICE, StructHints, UNCLOSED_STRING_ADVICE};
+pub(crate) use ron_error::{
+    BACKSLASH_ADVICE, CURLY_QUOTATION_MARKS, StructHints, UNCLOSED_STRING_ADVICE,
+};
 pub(crate) use ron_file::{has_ron_extension, parse_ron_with_hints, ron_options, root_struct_name};
 pub(crate) use scenario::{check_cluster_setup, format_cluster_and_options};

@@ -23,7 +23,8 @@ const RAW_STRING_DELIMITER_ADVICE: &str = "this \"# ends a text; if it is part o
     one more # at both ends, as in r##\"the \"#1\" choice\"##";
 const CURLY_QUOTATION_MARK_ADVICE: &str = "this quotation mark is curly; start and end a text with \
     straight ones, as in \"text\"";
-const CURLY_QUOTATION_MARKS: [char; 5] = ['“', '”', '„', '‘', '’'];
+/// The quotation marks that a word processor puts in place of straight ones.
+pub(crate) const CURLY_QUOTATION_MARKS: [char; 5] = ['“', '”', '„', '‘', '’'];
 const CLOSING_BRACKETS: [char; 3] = [')', ']', '}'];
 
 /// How deeply any goal can be nested within the recursion limit of the RON parser. Only a goal can
