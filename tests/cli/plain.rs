@@ -2,6 +2,7 @@
 //! Every input must finish, and the output must omit nothing that happened.
 
 use paxoscope::lesson::built_in_lessons;
+use paxoscope::tui::app::{Key, key_help_rows};
 
 use crate::common::binary::with_stdin;
 
@@ -124,6 +125,35 @@ fn mistyped_process_name_closes_the_prompt() {
 fn help_and_panels_are_printed() {
     let output = run_plain(&["sandbox"], "?\ntab\ntab\nesc\nelect L0\ni L0\n");
     assert_in_order(&output, &["save under a name", "quorum: Enough acceptors", "scouts"]);
+}
+
+#[test]
+fn every_key_name_in_the_help_stands_for_its_key() {
+    let output = run_plain(&["sandbox"], "?\n");
+    for (labels, binding) in key_help_rows().filter(|(labels, _)| labels != "1-9") {
+        let ending = format!(": {}", binding.help);
+        let names = output.lines().find_map(|line| line.strip_suffix(&ending)).unwrap();
+        let keys: Vec<Key> = labels.split(' ').map(|label| label.parse().unwrap()).collect();
+        for names in [names.to_owned(), names.replace("capital", "Capital")] {
+            assert_eq!(
+                names.split(", ").map(str::parse).collect::<Result<_, _>>(),
+                Ok(keys.clone())
+            );
+        }
+    }
+}
+
+#[test]
+fn name_of_a_character_has_the_same_effect_as_the_character() {
+    let by_name = "capital D\ncapital d\nt\ng\nplus sign\nminus sign\nquestion mark\nesc\nslash\n";
+    let output = run_plain(&["sandbox"], by_name);
+    assert_eq!(output, run_plain(&["sandbox"], "D\nD\nt\ng\n+\n-\n?\nesc\n/\n"));
+    assert_in_order(&output, &["plus sign or minus sign speed"]);
+}
+
+#[test]
+fn name_of_a_character_is_text_in_a_search() {
+    assert_in_order(&run_plain(&["sandbox"], "/\nperiod\n"), &["Filter: period"]);
 }
 
 #[test]

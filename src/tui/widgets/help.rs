@@ -18,7 +18,7 @@ use super::ClickAreas;
 use super::highlight::highlight_notation;
 use super::text::{display_width, draw_lines, heading_line, tab_areas, tab_bar_widget};
 use super::theme::{BOLD, ESSENTIAL, PLAIN};
-use crate::tui::app::{ClickTarget, GLOSSARY, HelpPage, KeyGroup, LEGEND, key_help_rows};
+use crate::tui::app::{ClickTarget, GLOSSARY, HelpPage, Key, KeyGroup, LEGEND, key_help_rows};
 
 const TITLE: &str = "Help";
 const TAB_GAP: u16 = 2;
@@ -108,28 +108,10 @@ pub(super) fn lines(page: HelpPage) -> Vec<Line<'static>> {
     entries.iter().map(|(term, meaning)| Line::from(format!("{term}: {meaning}"))).collect()
 }
 
-/// Returns the key `name` in words, because a screen reader skips most punctuation and pronounces
-/// `H` and `h` alike.
-pub(super) fn spell_out_key(name: &str) -> String {
-    let words = match name {
-        "?" => "question mark",
-        "!" => "exclamation mark",
-        "/" => "slash",
-        ":" => "colon",
-        "." => "period",
-        ">" => "greater-than sign",
-        "<" => "less-than sign",
-        "-" => "minus sign",
-        "←" => "left",
-        "→" => "right",
-        "↑" => "up",
-        "↓" => "down",
-        "PgUp" => "page-up",
-        "PgDn" => "page-down",
-        _ if name.parse().is_ok_and(char::is_uppercase) => &format!("capital {name}"),
-        _ => name,
-    };
-    words.to_owned()
+/// Returns the [spelled-out name](Key::spelled_out) of the key that has `label`. A range of keys,
+/// such as `1-9`, is returned unchanged.
+fn spell_out_key(label: &str) -> String {
+    label.parse().map_or_else(|_| label.to_owned(), Key::spelled_out)
 }
 
 fn draw_keys(spell: SpellKeys<'_>, area: Rect, buf: &mut Buffer) {

@@ -50,7 +50,7 @@ pub enum Key {
 pub struct ParseKeyError(String);
 
 /// Each named key with its spelled-out name and its label on screen.
-const NAMED_KEYS: [(Key, &str, &str); 17] = [
+const NAMED_KEYS: [(Key, &str, &str); 26] = [
     (Key::SPACE, "space", "Space"),
     (Key::Enter, "enter", "Enter"),
     (Key::Esc, "esc", "Esc"),
@@ -68,11 +68,34 @@ const NAMED_KEYS: [(Key, &str, &str); 17] = [
     (Key::End, "end", "End"),
     (Key::PageUp, "page-up", "PgUp"),
     (Key::PageDown, "page-down", "PgDn"),
+    (Key::Char('?'), "question mark", "?"),
+    (Key::Char('!'), "exclamation mark", "!"),
+    (Key::Char('/'), "slash", "/"),
+    (Key::Char(':'), "colon", ":"),
+    (Key::Char('.'), "period", "."),
+    (Key::Char('>'), "greater-than sign", ">"),
+    (Key::Char('<'), "less-than sign", "<"),
+    (Key::Char('+'), "plus sign", "+"),
+    (Key::Char('-'), "minus sign", "-"),
 ];
+
+/// The start of an uppercase letter's spelled-out name, as in `capital H`.
+const CAPITAL_PREFIX: &str = "capital ";
 
 impl Key {
     /// The space bar.
     pub const SPACE: Self = Self::Char(' ');
+
+    /// Returns the key's name in words, because a screen reader skips most punctuation and
+    /// pronounces `H` and `h` alike. Parsing the result returns the same key.
+    pub(crate) fn spelled_out(self) -> String {
+        let named = NAMED_KEYS.iter().find(|(key, ..)| *key == self);
+        match (named, self) {
+            (Some(&(_, name, label)), _) if !name.eq_ignore_ascii_case(label) => name.to_owned(),
+            (None, Self::Char('A'..='Z')) => format!("{CAPITAL_PREFIX}{self}"),
+            _ => self.to_string(),
+        }
+    }
 
     /// Converts a full-width character to its ASCII equivalent, such as `？` to `?`, and returns any
     /// other key unchanged. Chinese and Japanese input methods send full-width characters.
@@ -123,7 +146,12 @@ impl FromStr for Key {
                 return Ok(key);
             }
         }
-        let key = match text.to_lowercase().strip_prefix("ctrl-") {
+        let lowercase = text.to_lowercase();
+        if let Some(Ok(letter @ 'a'..='z')) = lowercase.strip_prefix(CAPITAL_PREFIX).map(str::parse)
+        {
+            return Ok(Self::Char(letter.to_ascii_uppercase()));
+        }
+        let key = match lowercase.strip_prefix("ctrl-") {
             Some(letter) => letter.parse().map(Self::Ctrl),
             None => text.parse().map(Self::Char),
         };

@@ -22,7 +22,6 @@ use crate::engine::sim::{Action, Notation, Step};
 use crate::tui::app::{App, KeyAvailability, KeyHint, SaveFileKey, Session};
 use crate::tui::scene::{Scene, StatusLine, StatusLineTopic};
 use crate::tui::widgets::header::rule_change_label;
-use crate::tui::widgets::help::spell_out_key;
 
 /// The maximum number of steps that one announcement narrates. If there are more, the oldest steps
 /// are skipped, but their violations are still announced.
@@ -284,12 +283,12 @@ fn list_keys<'a>(label: &str, mut keys: impl Iterator<Item = &'a String>) -> Opt
 
 fn describe_key(hint: &KeyHint) -> String {
     let name = match hint.keys.as_str() {
-        "+/-" => "plus or minus sign",
+        "+/-" => "plus sign or minus sign",
         "←→" => "left or right",
         "↑↓" => "up or down",
         digits if digits.starts_with("1-") => digits,
         // If several keys do the same thing, name only one of them.
-        _ => &spell_out_key(&hint.key.to_string()),
+        _ => &hint.key.spelled_out(),
     };
     format!("{name} {}", hint.label)
 }
