@@ -113,12 +113,12 @@ fn no_simple_strategy_finds_the_right_answers() {
     assert!(winning_strategies.is_empty(), "{winning_strategies:.2?} beat {chance:.2}");
 }
 
-/// Returns the number that a choice such as "Two.", "Slot 4" or "All three" stands for.
+/// Returns the number that a choice such as "Two.", "Slot 4", "3.0" or "All three" stands for.
 fn number_in(choice: &str) -> Option<usize> {
     const WORDS: [&str; 9] =
         ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
     let text = choice.trim_end_matches('.').to_lowercase();
-    let text = text.trim_start_matches("slot ").trim_start_matches("all ");
+    let text = text.trim_start_matches("slot ").trim_start_matches("all ").trim_end_matches(".0");
     text.parse().ok().or_else(|| Some(WORDS.iter().position(|word| *word == text)? + 1))
 }
 
@@ -132,7 +132,7 @@ fn choice_that_is_also_the_number_of_a_key_is_picked_by_that_key() {
         }
         for (key, choice) in (1..).zip(&choices) {
             if number_in(&choice.text)
-                .is_some_and(|number| number != key && number <= choices.len())
+                .is_some_and(|number| number != key && (1..=choices.len()).contains(&number))
             {
                 misplaced.push(format!("{title}: {key} picks {}", choice.text));
             }
