@@ -407,8 +407,8 @@ fn stable_storage_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
             | StableField::ReplicaApp
             | StableField::ReplicaSlotOut
             | StableField::ReplicaResults => format!(
-                "Whether {rule}. A replica can start over with nothing, but losing only part of \
-                 its state can be unsafe."
+                "Whether {rule}. A replica can start over with nothing while another node still \
+                 has the old slots. Losing only part of its state can be unsafe."
             ),
             StableField::ReplicaProposals => format!("Whether {rule}. Safety does not require it."),
         };
