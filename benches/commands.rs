@@ -26,6 +26,14 @@ const LESSON: &str = include_str!("../lessons/preemption.ron");
 /// The built-in lesson with the largest plots.
 const LESSON_WITH_PLOTS: &str = include_str!("../lessons/costs.ron");
 
+/// A timed run that ends with a long duel, in which the network is never empty.
+const DUEL: &str = r#"Scenario(format: 1, cluster: (clients: 2),
+    timetable: ["at 60s with timeout=100 back-off=at-once: elect L0", "at 85s"])"#;
+/// The largest cluster, with cut links that no single grouping of its machines describes.
+const PARTITION: &str = r#"Scenario(format: 1,
+    cluster: (acceptors: 99, leaders: 99, replicas: 99, clients: 99),
+    actions: ["partition A0, A1 | A2"])"#;
+
 /// The name and the arguments of each command that has no larger input.
 const FIXED_COMMANDS: &[(&str, &str)] = &[
     ("help", "--help"),
@@ -41,6 +49,9 @@ const FIXED_COMMANDS: &[(&str, &str)] = &[
     ("handout of the FAQ", "handout faq -o out/plan.html"),
     ("handout of the lesson `costs`", "handout costs -o out/plan.html"),
     ("check a copy of the lesson `costs`", "check costs/costs.ron"),
+    ("open a duel", "sandbox special/duel.ron --plain"),
+    ("new-lesson from a duel", "new-lesson out/new.ron --from special/duel.ron"),
+    ("check a partition of 396 machines", "check special/partition.ron"),
 ];
 
 /// Returns the name and the arguments of each command that reads the files of [`write_inputs`].
@@ -144,6 +155,10 @@ fn write_inputs(program: &Program<'_>, scale: usize) -> io::Result<()> {
     fs::create_dir(program.dir.join("costs"))?;
     let copy = LESSON_WITH_PLOTS.replace("id: \"costs\"", "id: \"my-costs\"");
     fs::write(program.dir.join("costs/costs.ron"), copy)?;
+    fs::create_dir(program.dir.join("special"))?;
+    fs::write(program.dir.join("special/partition.ron"), PARTITION)?;
+    fs::write(program.dir.join("special/timetable.ron"), DUEL)?;
+    program.run("simulate special/timetable.ron --save special/duel.ron")?;
     write_results(program, 50 * scale)
 }
 
