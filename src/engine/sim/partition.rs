@@ -6,19 +6,20 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::sync::Arc;
 
-use itertools::Itertools;
+use itertools::{Itertools, iproduct};
 
 use super::Machine;
 use crate::engine::protocol::{Cluster, ProcessId, ServerId};
 use crate::engine::wording::comma_separated;
 
 /// A non-empty set of cut links. A message that is sent over a cut link is lost. A message that was
-/// already in flight waits until the link is restored.
+/// already in flight waits until the link is restored. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Partition {
     /// Pairs of a sender and a receiver.
-    cut_links: BTreeSet<(Machine, Machine)>,
+    cut_links: Arc<BTreeSet<(Machine, Machine)>>,
 }
 
 /// One grouping: disjoint groups of machines that can't reach one another.
@@ -54,19 +55,19 @@ impl Partition {
     }
 
     fn from_links(cut_links: BTreeSet<(Machine, Machine)>) -> Option<Self> {
-        (!cut_links.is_empty()).then_some(Self { cut_links })
+        (!cut_links.is_empty()).then(|| Self { cut_links: Arc::new(cut_links) })
     }
 
     /// Returns the partition that also cuts the links of `other`.
     #[must_use]
     pub fn union(mut self, other: &Self) -> Self {
-        self.cut_links.extend(&other.cut_links);
+        Arc::make_mut(&mut self.cut_links).extend(other.cut_links.iter());
         self
     }
 
     /// Restores the links that `other` cuts. Returns `None` if no cut link remains.
     pub fn difference(&self, other: &Self) -> Option<Self> {
-        Self::from_links(&self.cut_links - &other.cut_links)
+        Self::from_links(&*self.cut_links - &other.cut_links)
     }
 
     /// Returns `true` if this partition cuts every link that `other` cuts.
@@ -104,15 +105,12 @@ impl Partition {
         cluster: Cluster,
         counterpart: impl Fn(Machine) -> Machine,
     ) -> Option<Self> {
-        let machines = Machine::all(cluster).collect();
-        let links = links_between(&machines, &machines);
-        Self::from_links(
-            links
-                .filter(|&(from, to)| {
-                    self.cut_links.contains(&(counterpart(from), counterpart(to)))
-                })
-                .collect(),
-        )
+        let machines = Machine::all(cluster).map(|machine| (machine, counterpart(machine)));
+        let machines = machines.collect_vec();
+        let links = iproduct!(&machines, &machines)
+            .filter(|((_, from), (_, to))| self.cut_links.contains(&(*from, *to)))
+            .map(|((from, _), (to, _))| (*from, *to));
+        Self::from_links(links.collect())
     }
 
     /// Returns the machines that have at least one cut link.
@@ -120,10 +118,8 @@ impl Partition {
         self.cut_links.iter().flat_map(|(left, right)| [*left, *right]).collect()
     }
 
-    fn unreachable_from(&self, machine: Machine) -> BTreeSet<Machine> {
-        let mut machines = self.machines_with_cut_links();
-        machines.retain(|other| self.cut_links.contains(&(machine, *other)));
-        machines
+    fn cuts_reverse_link(&self, (from, to): (Machine, Machine)) -> bool {
+        self.cut_links.contains(&(to, from))
     }
 
     /// Returns the groups, largest first. The result is empty if a link is cut in only one
@@ -140,16 +136,9 @@ impl Partition {
     /// Returns the links that are cut in one direction only. In each `[senders, receivers]`, the
     /// link from every sender to every receiver is cut.
     pub(crate) fn one_way_cuts(&self) -> Vec<[BTreeSet<Machine>; 2]> {
-        let mut senders_by_receivers: BTreeMap<_, BTreeSet<Machine>> = BTreeMap::new();
-        for sender in self.machines_with_cut_links() {
-            let mut receivers = self.unreachable_from(sender);
-            receivers.retain(|&receiver| !self.cut_links.contains(&(receiver, sender)));
-            if !receivers.is_empty() {
-                let senders = senders_by_receivers.entry(receivers).or_default();
-                senders.insert(sender);
-            }
-        }
-        senders_by_receivers.into_iter().map(|(receivers, senders)| [senders, receivers]).collect()
+        group_by_receivers(
+            self.cut_links.iter().copied().filter(|&link| !self.cuts_reverse_link(link)),
+        )
     }
 
     /// Returns groupings that together cover the links that are cut in both directions.
@@ -157,10 +146,9 @@ impl Partition {
     /// One grouping is usually enough. Links that were cut one at a time may need several, chosen
     /// greedily.
     pub(crate) fn two_way_cuts(&self) -> Vec<PartitionGroups> {
-        let mut links = self.cut_links.clone();
-        links.retain(|&(from, to)| self.cut_links.contains(&(to, from)));
+        let links = self.cut_links.iter().copied().filter(|&link| self.cuts_reverse_link(link));
         let mut groupings = Vec::new();
-        let mut rest = Self::from_links(links);
+        let mut rest = Self::from_links(links.collect());
         while let Some(remaining) = rest {
             let groups = remaining.groups_approximating_cut_links();
             rest = Self::new(groups.clone()).and_then(|cut| remaining.difference(&cut));
@@ -170,33 +158,38 @@ impl Partition {
     }
 
     /// Returns a grouping that describes this partition exactly. If there is none, returns two
-    /// groups that cover many of the cut links.
+    /// groups that cover many of the cut links. Each link must be cut in both directions.
     fn groups_approximating_cut_links(&self) -> PartitionGroups {
-        let machines = self.machines_with_cut_links();
         // Machines that are cut off from the same machines form a group.
-        let groups: BTreeSet<BTreeSet<Machine>> = machines
-            .iter()
-            .map(|machine| {
-                let unreachable = self.unreachable_from(*machine);
-                &machines - &unreachable
-            })
-            .collect();
-        if Self::new(groups.clone()).as_ref() == Some(self) {
+        let mut cuts = group_by_receivers(self.cut_links.iter().copied());
+        let groups: BTreeSet<_> = cuts.iter().map(|[group, _]| group.clone()).collect();
+        let machine_count: usize = groups.iter().map(BTreeSet::len).sum();
+        if cuts.iter().all(|[group, others]| group.len() + others.len() == machine_count) {
             return groups.into_iter().collect();
         }
-        let splits = machines.iter().map(|machine| {
-            let others = self.unreachable_from(*machine);
-            let group = machines
-                .iter()
-                .copied()
-                .filter(|candidate| others.is_subset(&self.unreachable_from(*candidate)))
-                .collect();
-            vec![group, others]
+        // Of equally large splits, prefer the one that belongs to the last machine.
+        cuts.sort_by_key(|[group, _]| group.last().copied());
+        let splits = cuts.iter().map(|[_, others]| {
+            let cut_off = cuts.iter().filter(|[_, unreachable]| others.is_subset(unreachable));
+            vec![cut_off.flat_map(|[group, _]| group).copied().collect(), others.clone()]
         });
         splits
             .max_by_key(|split: &PartitionGroups| split[0].len() * split[1].len())
             .unwrap_or_default()
     }
+}
+
+/// Returns `links` as pairs of `[senders, receivers]`, in which each sender has links to exactly
+/// those receivers. `links` must be sorted by sender.
+fn group_by_receivers(
+    links: impl Iterator<Item = (Machine, Machine)>,
+) -> Vec<[BTreeSet<Machine>; 2]> {
+    let mut senders_by_receivers: BTreeMap<_, BTreeSet<Machine>> = BTreeMap::new();
+    for (sender, links) in &links.chunk_by(|&(sender, _)| sender) {
+        let receivers = links.map(|(_, receiver)| receiver).collect();
+        senders_by_receivers.entry(receivers).or_default().insert(sender);
+    }
+    senders_by_receivers.into_iter().map(|(receivers, senders)| [senders, receivers]).collect()
 }
 
 fn links_between(
