@@ -1,10 +1,11 @@
 //! Parsing of input that expands to several actions, such as `elect L0; phase1 L0 A0 A1`.
 
-use paxoscope::engine::protocol::ClientId;
-use paxoscope::engine::sim::{Action, World};
-use paxoscope::engine::syntax::{format_action, parse_actions};
+use paxoscope::engine::protocol::{Bug, ClientId};
+use paxoscope::engine::sim::{Action, Setup, State, World};
+use paxoscope::engine::syntax::{format_action, format_steps, parse_actions};
 
 use super::{apply, world_after};
+use crate::common::random_run::Schedule;
 
 /// Returns a new cluster in which L0 has proposals for slots 1 and 2.
 fn world_with_proposals() -> World {
@@ -124,4 +125,35 @@ fn invalid_phase_shortcuts_report_their_cause() {
         format!("{script:?}\n    {error}\n")
     };
     insta::assert_snapshot!(scripts.map(describe).concat());
+}
+
+/// Takes the steps of `script` from `start`, and formats them again. Returns `None` if `script` is
+/// not possible in that state.
+fn reformat(start: &State, script: &str) -> Option<Vec<String>> {
+    let mut state = start.clone();
+    let mut steps = Vec::new();
+    for action in parse_actions(script, &state.world).ok()? {
+        let step = state.step(action).unwrap();
+        state = step.after.clone();
+        steps.push(step);
+    }
+    Some(format_steps(&steps.iter().collect::<Vec<_>>()))
+}
+
+#[test]
+fn steps_of_any_shorthand_are_formatted_as_one_line() {
+    let scripts = ["deliver all", "phase1 L0 A2 A0", "phase2 L0 A0 A1 A2", "phase2 L1 A1"];
+    for seed in crate::seeds(20) {
+        let mut setup = Setup::default();
+        // With this bug, an acceptor doesn't answer every request.
+        setup.options.bugs.extend(seed.is_multiple_of(2).then_some(Bug::KeepFirstAccepted));
+        let mut state = State::new(&setup).unwrap();
+        let mut schedule = Schedule::new(seed, Schedule::tolerated_kinds());
+        for _ in 0..150 {
+            state.apply(&schedule.next(&state.world).unwrap()).unwrap();
+            for lines in scripts.iter().filter_map(|script| reformat(&state, script)) {
+                assert_eq!(lines.len(), 1, "seed {seed}: {lines:?}");
+            }
+        }
+    }
 }
