@@ -27,9 +27,6 @@ const FIELDS: [ProcessField; 8] = [
 /// Asserts that `facts` are the lines of the frozen file `path`.
 #[track_caller]
 pub(crate) fn assert_frozen(path: &Path, facts: &[String]) {
-    if !path.exists() {
-        std::fs::write(path, facts.join("\n") + "\n").unwrap();
-    }
     let frozen = std::fs::read_to_string(path).unwrap();
     for (number, (frozen, fact)) in (1..).zip(frozen.lines().zip(facts)) {
         assert_eq!(fact, frozen, "{}:{number}", path.display());
