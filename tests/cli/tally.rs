@@ -128,9 +128,15 @@ fn results_count_even_if_a_form_has_removed_their_line_breaks() {
     let class = class().concat();
     let counts =
         |text: &str| tally(text).out.lines().filter(|line| !line.starts_with('[')).join("\n");
-    for line_break in [" ", ""] {
+    for line_break in [" ", "", "\x0b"] {
         assert_eq!(counts(&class.replace('\n', line_break)), counts(&class));
     }
+}
+
+#[test]
+fn comment_between_two_lines_does_not_split_a_result() {
+    let result = result(1, "");
+    assert_eq!(tally(result.replace("]\n", "] I had not done the reading.\n")), tally(result));
 }
 
 #[test]
@@ -361,7 +367,7 @@ fn corrected_key_gets_a_row_of_its_own_and_the_tally_says_why() {
         rows[1..3].iter().all(|row| row.contains("Q1, version ") && row.contains(" of 1 ")),
         "{rows:?}"
     );
-    assert!(rows.last().unwrap().contains("different versions of an edited lesson"), "{rows:?}");
+    assert!(rows[rows.len() - 2].contains("different versions of an edited lesson"), "{rows:?}");
 }
 
 #[test]

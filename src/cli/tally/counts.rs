@@ -83,11 +83,12 @@ impl Tally {
         Ok(count)
     }
 
-    /// Returns the line that explains the versions in the tally, or nothing if it shows none.
+    /// Returns the sentence that explains the versions in the tally, or nothing if it shows none.
     pub(crate) fn legend(&self) -> &'static str {
         let mut rows = self.lessons.values().flat_map(LessonCounts::rows);
         if rows.any(|row| row.version.is_some()) {
-            "Rows that name a version count different versions of an edited lesson, or of Paxoscope.\n"
+            "Where rows show a version, they count different versions of an edited lesson\n\
+             (\"unknown\" means that the result came from an older Paxoscope).\n"
         } else {
             ""
         }

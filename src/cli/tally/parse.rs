@@ -27,7 +27,7 @@ pub(super) struct ResultLine {
     pub(super) wrong_answer: Option<String>,
     /// The exercise's version. The results of earlier releases have none.
     pub(super) version: Option<String>,
-    /// Whether the first line of another result, with its "done" or "not done", follows the version.
+    /// Whether the first line of another result follows the version.
     pub(super) is_last_of_result: bool,
 }
 
@@ -44,8 +44,10 @@ pub(super) struct Head {
 /// Returns the lines of all the results in `text`, in order.
 pub(super) fn result_lines(text: &str) -> Vec<ResultLine> {
     // Remove a terminal's color codes, which would otherwise join a lesson's id. Do so line by line,
-    // because an unfinished code would take all the text after it.
-    let without_codes: String = text.split_inclusive('\n').flat_map(strip_str).collect();
+    // because an unfinished code would take all the text after it. A vertical tab is a line break
+    // too, because Word uses it for one.
+    let lines = text.split(['\n', '\x0b']);
+    let without_codes: String = lines.flat_map(|line| strip_str(line).chain(["\n"])).collect();
     lines_in_plain_text(&plain_text(&without_codes))
 }
 
@@ -130,8 +132,15 @@ fn parse_tail(head: Head, tail: &str) -> ResultLine {
         title: with_single_spaces(if parts.is_some() { title } else { first_line }),
         wrong_answer: answer.map(with_single_spaces),
         version: parts.map(|[_, digits, _]| digits.to_owned()),
-        is_last_of_result: parts.is_some_and(|[.., after]| after.contains("done")),
+        is_last_of_result: parts.is_some_and(|[.., after]| has_verdict(after)),
     }
+}
+
+/// Returns `true` if `text` has the ": done" or ": not done" of a result's first line.
+fn has_verdict(text: &str) -> bool {
+    let is_verdict =
+        |rest| ["done", "not done"].iter().any(|words| strip_words(rest, words).is_some());
+    text.split(':').skip(1).any(is_verdict)
 }
 
 /// Finds the first version in `tail`, such as `[v3f9a07]`. Returns the text before it, its digits,
