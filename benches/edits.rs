@@ -49,6 +49,7 @@ fn answers_and_edited_lesson((old, new): (&str, &str)) -> (LessonProgress, Lesso
     let answer = FirstAnswer::Picked { text: "Nothing".to_owned(), was_right: true };
     let progress = LessonProgress {
         lesson: "quiz".to_owned(),
+        page_number: QUESTIONS,
         has_reached_end: true,
         answers: exercises.keys().map(|title| (title.clone(), answer.clone())).collect(),
         exercises,

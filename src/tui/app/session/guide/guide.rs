@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::choice::{ChoiceState, quiz_choices, revealed_choice};
+use super::result::ResultTexts;
 use super::student_work::StudentWork;
 use super::task::OpenTask;
 use crate::engine::sim::Action;
@@ -21,8 +22,8 @@ use crate::tui::scene::{SceneInput, ScreenKind};
 /// The student's position and work in a lesson. A guide supplies the text and the next step of its
 /// [session](crate::tui::app::Session).
 ///
-/// `choice_state`, `task` and `plot` belong to the current frame. `go_to_frame` is the only way to
-/// change frames, and it resets all three.
+/// `choice_state`, `task`, `plot` and `result` belong to the current frame. `go_to_frame` is the
+/// only way to change frames, and it resets all four.
 pub struct Guide {
     work: StudentWork,
     after_last_frame: AfterLastFrame,
@@ -37,6 +38,7 @@ pub struct Guide {
     choice_state: ChoiceState,
     task: Option<OpenTask>,
     plot: Option<PlottedRun>,
+    result: Option<ResultTexts>,
 }
 
 /// What follows the last frame.
@@ -63,6 +65,7 @@ impl Guide {
             choice_state: ChoiceState::Untouched,
             task: None,
             plot: None,
+            result: None,
         };
         guide.go_to_frame(0);
         guide
@@ -125,8 +128,11 @@ impl Guide {
 
     /// Returns the [report](LessonProgress::result_report) to hand in, if the result is on screen.
     pub fn result_report(&self) -> Option<String> {
-        let frame = self.frame();
-        frame.shows_student_result().then(|| self.progress().result_report(&frame.lesson))
+        Some(self.result()?.report.clone())
+    }
+
+    pub(super) const fn result(&self) -> Option<&ResultTexts> {
+        self.result.as_ref()
     }
 
     /// Returns `true` if the student has been to their result, and needs a shortcut back to it.
@@ -344,6 +350,8 @@ impl Guide {
         self.choice_state = ChoiceState::Untouched;
         self.task = OpenTask::on_frame(&self.work, self.frame_index);
         self.plot = self.frame().timed_part.as_ref().map(PlottedRun::at_end_of);
+        let result = || ResultTexts::new(&self.progress(), &self.frame().lesson);
+        self.result = self.frame().shows_student_result().then(result);
     }
 
     fn advance_to(&mut self, index: usize) -> Result<(), InputError> {
@@ -403,11 +411,10 @@ impl Guide {
 
     /// Returns the numbered choices of the current frame, in Markdown.
     pub(super) fn choice_texts(&self) -> Vec<String> {
-        let frame = self.frame();
-        if frame.shows_student_result() {
-            return self.progress().result_details(&frame.lesson);
+        match &self.result {
+            Some(result) => result.rows.clone(),
+            None => quiz_choices(self.frame()).iter().map(|choice| choice.text.clone()).collect(),
         }
-        quiz_choices(frame).iter().map(|choice| choice.text.clone()).collect()
     }
 
     /// Returns `true` if the student has selected one of the questions and tasks that the result

@@ -3,11 +3,12 @@
 //!
 //! A lesson is compiled to a list of [frames](crate::lesson::LessonFrame), and the [`Guide`] tracks
 //! which frame is on screen. `StudentWork` holds the student's answers and their steps in tasks,
-//! which are saved. Three other types are reset whenever the frame changes: the `ChoiceState` of a
-//! question, the `OpenTask`, and the `PlottedRun` of a plot.
+//! which are saved. Four other types are reset whenever the frame changes: the `ChoiceState` of a
+//! question, the `OpenTask`, the `PlottedRun` of a plot, and the `ResultTexts`.
 
 mod choice;
 mod guide;
+mod result;
 mod student_work;
 mod task;
 mod text;

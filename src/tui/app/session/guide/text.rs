@@ -45,7 +45,7 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
     let panel = panel_of(frame, guide.choice_state(), guide.wrong_picks());
     match &frame.kind {
         FrameKind::StudentResult => TextPanel {
-            markdown: result_text(guide),
+            markdown: guide.result().map(|result| result.summary.clone()).unwrap_or_default(),
             choices: guide.choice_state().rows(frame, guide.choice_texts(), &BTreeSet::new()),
             ..panel
         },
@@ -61,16 +61,6 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
             TextPanel { grade: task_grade(guide).or(panel.grade), ..panel }
         }
     }
-}
-
-/// Returns the text above the result's list of pages, in Markdown.
-fn result_text(guide: &Guide) -> String {
-    let (progress, lesson) = (guide.progress(), &guide.frame().lesson);
-    let summary = progress.result_summary(lesson);
-    if !progress.has_revealed_unanswered_question(lesson) {
-        return summary;
-    }
-    format!("{summary}\n\nYou must answer each question, even if its answer has been shown.")
 }
 
 /// Returns every text panel that this page can show, each with its vote grid, so that the layout
