@@ -6,7 +6,7 @@
 //!
 //! A browser stores about five million characters, and the text of a long run can take a million.
 //! Runs are therefore [compressed](crate::deflate), although an entry may also hold a run's plain
-//! text. `page.js` limits the total size of the runs, so that they leave room for the progress.
+//! text. The script limits the total size of the runs, so that they leave room for the progress.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -189,7 +189,8 @@ impl LocalStorage {
     pub(crate) fn merge_backups(&mut self) -> Entries {
         let backups = self.entries.keys().filter(|key| key.starts_with(BACKUP_PREFIX));
         let mut writes = Entries::new();
-        for backup_key in backups.cloned().collect::<Vec<_>>() {
+        // Merge the oldest backup last, so that its answers count as the first tries.
+        for backup_key in backups.rev().cloned().collect::<Vec<_>>() {
             if let Some((key, merged)) = self.merged_with_backup(&backup_key) {
                 self.entries.remove(&backup_key);
                 self.entries.insert(key.clone(), merged.to_ron());

@@ -189,6 +189,11 @@ impl LessonProgress {
             if backup.exercises.is_empty() { &self.exercises } else { &backup.exercises };
         let (mut later, earlier) = (self.matched_to(exercises), backup.matched_to(exercises));
         later.help.retain(|title, _| !earlier.solutions.contains_key(title));
+        for (title, answer) in &mut later.answers {
+            if earlier.help.contains_key(title) {
+                *answer = FirstAnswer::AfterReveal;
+            }
+        }
         later.merged_with(earlier, &Self::default())
     }
 
@@ -261,6 +266,18 @@ mod tests {
         let base = LessonProgress::default();
         assert_eq!(hint.merged_with(solution.clone(), &base), solution);
         assert_eq!(solution.merged_with(hint, &base), solution);
+    }
+
+    #[test]
+    fn backup_has_the_first_try_and_remembers_that_an_answer_was_shown() {
+        let contents = r#"(say: "", setup: [], kind: Question(ask: "", choices: []))"#;
+        let contents: ExerciseContents = ron::from_str(contents).unwrap();
+        let exercises = ["shown", "wrong"].map(|title| (title.to_owned(), contents.clone())).into();
+        let help = BTreeMap::from([("shown".to_owned(), Help::Solution)]);
+        let backup = LessonProgress { exercises, help, ..with_answers(&[("wrong", false)]) };
+        let merged = with_answers(&[("shown", true), ("wrong", true)]).with_backup(&backup);
+        assert_eq!(merged.answers["shown"], FirstAnswer::AfterReveal);
+        assert_eq!(merged.answers["wrong"], backup.answers["wrong"]);
     }
 
     #[test]

@@ -47,7 +47,9 @@ impl Worker {
 
     /// Returns the progress files that are new or changed, after merging any backups into them.
     fn take_changed_progress_files(&mut self) -> Vec<PathBuf> {
-        for backup in self.data_dir.iter().flat_map(|dir| backups_in(&dir.join(PROGRESS_DIR))) {
+        let backups = self.data_dir.iter().flat_map(|dir| backups_in(&dir.join(PROGRESS_DIR)));
+        // Merge the oldest backup last, so that its answers count as the first tries.
+        for backup in backups.rev() {
             // A backup that can't be merged stays where it is, and the next call tries again.
             let _ = merge_backup(&backup);
         }
