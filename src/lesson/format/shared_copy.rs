@@ -25,7 +25,7 @@ const PROSE_FIELDS: [&str; 12] = [
 
 /// The error for a lesson whose private parts couldn't be removed.
 #[derive(Debug, thiserror::Error)]
-#[error("Can't share this lesson, because its notes couldn't be removed. Write it in plainer RON.")]
+#[error("Can't share this lesson until you delete its notes and hidden pages from the file.")]
 pub struct PrivatePartsRemain;
 
 /// Returns the source of `lesson` without its comments, and with empty strings in place of the

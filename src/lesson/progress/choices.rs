@@ -5,7 +5,7 @@ use itertools::Itertools;
 
 use super::FirstAnswer;
 use super::exercise::{ExerciseContents, ExerciseKind};
-use super::similarity::{Phrase, without_final_punctuation};
+use super::similarity::{Phrase, Vocabulary};
 
 /// The choices of one version of a question, and the student's pick.
 pub(super) struct Choices<'a>(Vec<Choice<'a>>);
@@ -32,21 +32,23 @@ impl<'a> Choices<'a> {
             may_be_key,
         };
         let key = contents.and_then(ExerciseContents::key);
-        let mut all = Vec::new();
+        let mut all = Self(Vec::new());
         if let Some(ExerciseKind::Question { choices, .. }) = contents.map(|old| &old.kind) {
             let may_be_key = |text: &str| key.is_none_or(|key| key == text);
-            all.extend(choices.iter().map(|text| choice(text.as_str(), true, may_be_key(text))));
+            all.0.extend(choices.iter().map(|text| choice(text.as_str(), true, may_be_key(text))));
         }
         if let Some(FirstAnswer::Picked { text, was_right }) = answer {
-            let listed = if key.is_some() { text } else { without_final_punctuation(text) };
-            let is_offered = all.extract_if(.., |other| other.text == listed).count() > 0;
+            // In older progress, the pick may be spelled differently from the choice.
+            let closest = all.closest_to(&choice(text, false, false)).map(|other| other.text);
+            let listed = if key.is_some() { Some(text.as_str()) } else { closest };
+            let is_offered = all.0.extract_if(.., |other| Some(other.text) == listed).count() > 0;
             let is_key = is_offered && *was_right;
-            for other in &mut all {
+            for other in &mut all.0 {
                 other.may_be_key &= !is_key;
             }
-            all.push(choice(text, is_offered, is_key));
+            all.0.push(choice(text, is_offered, is_key));
         }
-        Self(all)
+        all
     }
 
     /// Returns the choice that is closest to `choice`, among those that differ from it only by
@@ -87,8 +89,24 @@ impl<'a> Choices<'a> {
         self.0.iter().any(|choice| self.counterpart(choice, new).is_some())
     }
 
+    /// Returns `true` if the words of `pick` suggest that it has been reworded into a choice with the
+    /// opposite grade, as when "Yes" was right, and "Yes, sometimes" is now wrong.
+    fn suggests_other_grade(&self, pick: &str, was_right: bool, new: &Choices<'_>) -> bool {
+        let words = Vocabulary::new([pick]);
+        let likeness = |is_right: bool| {
+            let reworded = new.0.iter().filter(|choice| {
+                choice.may_be_key == is_right && new.counterpart(choice, self).is_none()
+            });
+            reworded
+                .map(|choice| words.shared_percent(&Vocabulary::new([choice.text])))
+                .max()
+                .unwrap_or(0)
+        };
+        likeness(!was_right) > likeness(was_right)
+    }
+
     /// Grades `answer`, with which these choices were listed, by the `new` contents. Returns `None`
-    /// if the pick is gone, and the new key may be that pick in other words.
+    /// if the pick is gone, and its grade is in doubt.
     pub(super) fn regrade(
         &self,
         answer: &FirstAnswer,
@@ -100,13 +118,22 @@ impl<'a> Choices<'a> {
         let (pick, new) = (self.0.last()?, Choices::new(Some(new), None));
         let is_key_new = new.possible_keys().all(|key| new.counterpart(key, self).is_none());
         let is_key_gone = self.possible_keys().all(|key| self.counterpart(key, &new).is_none());
-        let keeps_grade = self.has_same_key_in(&new) || is_key_new && is_key_gone;
+        let is_key_reworded = is_key_new && is_key_gone;
         let text = match self.counterpart(pick, &new) {
             Some(choice) => choice.text,
-            None if keeps_grade && *was_right => key,
-            None if keeps_grade || *was_right => text,
-            // The key has moved to a choice that the student saw beside their own.
-            None if pick.is_offered && !is_key_new => text,
+            None if is_key_reworded && self.suggests_other_grade(text, *was_right, &new) => {
+                return None;
+            }
+            None if is_key_reworded || self.has_same_key_in(&new) => {
+                if *was_right {
+                    key
+                } else {
+                    text
+                }
+            }
+            // The key has moved. The answer is wrong if it was the old key, or if the student had
+            // the new key to choose from too.
+            None if *was_right || pick.is_offered && !is_key_new => text,
             None => return None,
         };
         Some(FirstAnswer::Picked { text: text.to_owned(), was_right: text == key })

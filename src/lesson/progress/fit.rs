@@ -72,8 +72,8 @@ impl<'a> Candidate<'a> {
         }
     }
 
-    /// Returns `true` if this exercise, which has been reworded to get the given `fit`, shares more
-    /// of its words with `other`. The author may then have reworded and renumbered it instead.
+    /// Returns `true` if `fit` is with a reworded exercise, and `other` has more of this one's words
+    /// than that exercise does. `other` may then be this exercise with a new title and new wording.
     fn is_closer_to(&self, other: &Candidate<'_>, fit: Fit) -> bool {
         !fit.asks_same && self.other_words.shared_percent(&other.other_words) > fit.shared_percent
     }

@@ -2,14 +2,14 @@
 //!
 //! A text is split into words once, because it may be compared with hundreds of others.
 
+use std::iter::zip;
+
 use itertools::{EitherOrBoth, Itertools};
 
-/// The minimum length of a word that can have a typo. In a shorter word, such as "one" or "B", one
-/// letter is likely to change the meaning.
 const MIN_LETTERS_FOR_TYPO: usize = 4;
 
 /// Returns `text` without the punctuation at its end.
-pub(super) fn without_final_punctuation(text: &str) -> &str {
+fn without_final_punctuation(text: &str) -> &str {
     text.trim_end_matches(['.', '!', '?', ',', ';', ':', '…', '。'])
 }
 
@@ -17,12 +17,21 @@ fn words_in(text: &str) -> impl Iterator<Item = &str> {
     text.split(|char: char| !char.is_alphanumeric()).filter(|word| !word.is_empty())
 }
 
+/// Returns `false` if changing one character of `word` is likely to change its meaning. That applies
+/// to a short word such as "one", and to a word with a digit such as `p1a`. It also applies to a
+/// script without letter case, such as Chinese, in which one character may be a word.
+fn can_have_typo(word: &str) -> bool {
+    word.chars().count() >= MIN_LETTERS_FOR_TYPO
+        && word.chars().all(|char| char.is_lowercase() || char.is_uppercase())
+}
+
 /// A text without its whitespace, and without the punctuation that follows a word.
 pub(super) struct Phrase<'a> {
     characters: String,
-    words: Vec<&'a str>,
-    /// The characters that are not in a word, such as the `<` in `b < ballot_num`.
-    symbols: String,
+    /// The words that [can have a typo](can_have_typo).
+    long_words: Vec<&'a str>,
+    /// What no typo can change: the symbols, such as `<`, and the other words in their places.
+    outline: String,
 }
 
 impl<'a> Phrase<'a> {
@@ -30,41 +39,39 @@ impl<'a> Phrase<'a> {
     pub(super) fn new(texts: &[&'a str]) -> Self {
         let pieces = texts.iter().flat_map(|text| text.split_whitespace());
         let characters: String = pieces.map(without_final_punctuation).collect();
+        let words = || texts.iter().copied().flat_map(words_in);
+        let short_words = words().map(|word| if can_have_typo(word) { "" } else { word }).join(" ");
         Self {
-            symbols: characters.replace(char::is_alphanumeric, ""),
-            words: texts.iter().copied().flat_map(words_in).collect(),
+            outline: short_words + &characters.replace(char::is_alphanumeric, ""),
+            long_words: words().filter(|word| can_have_typo(word)).collect(),
             characters,
         }
     }
 
-    /// Returns the number of typos by which the phrases differ, or `None` if they differ by more.
+    /// Returns the number of typos by which the phrases differ, or `None` if they differ by more. A
+    /// typo adds, removes or replaces one letter of a word, or swaps two neighboring letters.
     pub(super) fn count_typos(&self, other: &Phrase<'_>) -> Option<usize> {
         if self.characters == other.characters {
             return Some(0);
         }
-        if self.words.len() != other.words.len() || self.symbols != other.symbols {
+        if self.outline != other.outline || self.long_words.len() != other.long_words.len() {
             return None;
         }
-        let mut changed = self.words.iter().zip(&other.words).filter(|(old, new)| old != new);
-        changed.try_fold(0, |count, (old, new)| is_typo(old, new).then_some(count + 1))
+        let mut changed = zip(&self.long_words, &other.long_words).filter(|(old, new)| old != new);
+        changed.try_fold(0, |count, (old, new)| {
+            (strsim::osa_distance(old, new) == 1).then_some(count + 1)
+        })
     }
 }
 
-/// Returns `true` if one letter has been added, removed, replaced or swapped with its neighbor. A
-/// word with a digit has no typos, so `p1a` and `p2a` are different words.
-fn is_typo(old: &str, new: &str) -> bool {
-    let is_long = |word: &str| {
-        word.chars().count() >= MIN_LETTERS_FOR_TYPO && !word.contains(char::is_numeric)
-    };
-    is_long(old) && is_long(new) && strsim::osa_distance(old, new) == 1
-}
-
-/// The distinct words of some texts, in lowercase and sorted.
-pub(super) struct Vocabulary(Vec<String>);
+/// The distinct words of some texts, ignoring letter case. Each word is stored as its checksum and
+/// its length, which are faster to compare. The list is sorted.
+pub(super) struct Vocabulary(Vec<(u32, usize)>);
 
 impl Vocabulary {
     pub(super) fn new<'a>(texts: impl IntoIterator<Item = &'a str>) -> Self {
         let words = texts.into_iter().flat_map(words_in).map(str::to_lowercase);
+        let words = words.map(|word| (crc32fast::hash(word.as_bytes()), word.len()));
         Self(words.sorted_unstable().dedup().collect())
     }
 
@@ -74,8 +81,10 @@ impl Vocabulary {
         let (mut shared, mut unshared) = (0, 0);
         for words in self.0.iter().merge_join_by(&other.0, Ord::cmp) {
             match words {
-                EitherOrBoth::Both(word, _) => shared += 2 * word.len(),
-                EitherOrBoth::Left(word) | EitherOrBoth::Right(word) => unshared += word.len(),
+                EitherOrBoth::Both((_, length), _) => shared += 2 * length,
+                EitherOrBoth::Left((_, length)) | EitherOrBoth::Right((_, length)) => {
+                    unshared += length
+                }
             }
         }
         100 * shared / (shared + unshared).max(1)

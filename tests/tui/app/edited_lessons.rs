@@ -262,6 +262,7 @@ fn answer_follows_one_change_and_is_set_aside_after_two() {
         (vec![SWAP_KEY, shorter_key], [WRONG, RIGHT]),
         // The student's choice is gone, and the new key may be that choice in other words.
         (vec![SWAP_KEY, shorter_pick], [WRONG, SKIPPED]),
+        (vec![SWAP_KEY, &[("acceptrs", "or more"), ("acceptors\"", "or so\"")]], [SKIPPED; 2]),
         (vec![SWAP_KEY, RETITLE, FIVE_ACCEPTORS], [SKIPPED; 2]),
         (vec![SWAP_KEY, RETITLE, EARLIER_ACTION], [SKIPPED; 2]),
         (vec![SWAP_KEY, REWORD], [SKIPPED; 2]),
@@ -299,6 +300,15 @@ fn corrected_grade_survives_a_later_edit_of_the_picked_choice() {
 }
 
 #[test]
+fn older_answer_is_regraded_if_the_older_release_has_seen_its_typo_corrected() {
+    // That release updated the choices, but neither the spelling nor the grade of the pick.
+    let mut older = without_keys(&answered_quorum(1));
+    older.exercises =
+        without_keys(&open(&edited(QUORUM, FIX_CHOICE), &older).saved_progress()).exercises;
+    assert_eq!(outcomes(&older, &edited(QUORUM, &[SWAP_KEY, FIX_CHOICE].concat())), [WRONG]);
+}
+
+#[test]
 fn choices_that_are_almost_equal_keep_their_own_grades() {
     for twin in ["Two acceptrs!", "Two acceptors"] {
         let source = QUORUM.replace("Three acceptors", twin);
@@ -312,9 +322,12 @@ fn choices_that_are_almost_equal_keep_their_own_grades() {
 
 #[test]
 fn short_word_or_number_is_never_a_typo() {
-    for (old, new) in
-        [("A slow p1a", "A slow p2a"), ("Step 2", "Step 3"), ("Is it one?", "Is it none?")]
-    {
+    for (old, new) in [
+        ("A slow p1a", "A slow p2a"),
+        ("Step 2", "Step 3"),
+        ("Is it one?", "Is it none?"),
+        ("三个接受者", "五个接受者"),
+    ] {
         let answered = Tui::lesson(&quiz(&[(old, "", old)])).press("1").saved_progress();
         assert_eq!(outcomes(&answered, &quiz(&[(new, "", new)])), [SKIPPED], "{new}");
     }
