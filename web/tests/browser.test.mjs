@@ -123,7 +123,7 @@ test("a lecturer shares a lesson file, and a student follows the link to a copie
   await playToResult(student, () => press(student, "PageDown"))
   await student.click("#copy")
   await assertResultWasCopied(student)
-  assert.match(await paste(student), /^fixture\/1, wrong .*\(answered: Only L1\.\)$/m)
+  assert.match(await paste(student), /^fixture\/1, wrong .*\(answered: Only L1\.\) \[v7348cb\]$/m)
 })
 
 test("the app has the focus after the file dialog is closed without a file", async () => {
