@@ -9,6 +9,8 @@
 //! HTML file. So we look for heads anywhere, and treat all whitespace alike. A tail runs up to the
 //! next head, and may therefore end with other text, such as a signature.
 
+use std::borrow::Cow;
+
 use anstream::adapter::strip_str;
 use itertools::Itertools;
 use strum::VariantArray;
@@ -43,12 +45,16 @@ pub(super) struct Head {
 
 /// Returns the lines of all the results in `text`, in order.
 pub(super) fn result_lines(text: &str) -> Vec<ResultLine> {
-    // Remove a terminal's color codes, which would otherwise join a lesson's id. Do so line by line,
-    // because an unfinished code would take all the text after it. A vertical tab is a line break
-    // too, because Word uses it for one.
-    let lines = text.split(['\n', '\x0b']);
-    let without_codes: String = lines.flat_map(|line| strip_str(line).chain(["\n"])).collect();
-    lines_in_plain_text(&plain_text(&without_codes))
+    lines_in_plain_text(&plain_text(&without_escape_codes(text)))
+}
+
+/// Removes a terminal's codes, such as those for colors, which would otherwise join a lesson's id.
+fn without_escape_codes(text: &str) -> Cow<'_, str> {
+    if !text.contains('\x1b') {
+        return text.into();
+    }
+    // Go line by line, because an unfinished code would take all the text after it.
+    text.lines().flat_map(|line| strip_str(line).chain(["\n"])).collect::<String>().into()
 }
 
 fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
