@@ -5,7 +5,7 @@ use itertools::Itertools;
 
 use super::FirstAnswer;
 use super::exercise::{ExerciseContents, ExerciseKind};
-use super::similarity::{Phrase, Vocabulary};
+use super::similarity::{Phrase, Vocabulary, without_final_punctuation};
 
 /// The choices of one version of a question, and the student's pick.
 pub(super) struct Choices<'a>(Vec<Choice<'a>>);
@@ -32,23 +32,21 @@ impl<'a> Choices<'a> {
             may_be_key,
         };
         let key = contents.and_then(ExerciseContents::key);
-        let mut all = Self(Vec::new());
+        let mut all = Vec::new();
         if let Some(ExerciseKind::Question { choices, .. }) = contents.map(|old| &old.kind) {
             let may_be_key = |text: &str| key.is_none_or(|key| key == text);
-            all.0.extend(choices.iter().map(|text| choice(text.as_str(), true, may_be_key(text))));
+            all.extend(choices.iter().map(|text| choice(text.as_str(), true, may_be_key(text))));
         }
         if let Some(FirstAnswer::Picked { text, was_right }) = answer {
-            // In older progress, the pick may be spelled differently from the choice.
-            let closest = all.closest_to(&choice(text, false, false)).map(|other| other.text);
-            let listed = if key.is_some() { Some(text.as_str()) } else { closest };
-            let is_offered = all.0.extract_if(.., |other| Some(other.text) == listed).count() > 0;
+            let listed = if key.is_some() { text } else { without_final_punctuation(text) };
+            let is_offered = all.extract_if(.., |other| other.text == listed).count() > 0;
             let is_key = is_offered && *was_right;
-            for other in &mut all.0 {
+            for other in &mut all {
                 other.may_be_key &= !is_key;
             }
-            all.0.push(choice(text, is_offered, is_key));
+            all.push(choice(text, is_offered, is_key));
         }
-        all
+        Self(all)
     }
 
     /// Returns the choice that is closest to `choice`, among those that differ from it only by
@@ -64,7 +62,8 @@ impl<'a> Choices<'a> {
     }
 
     /// Returns what `choice`, which is one of these choices, is in the `other` version. Each of the
-    /// two must be closest to the other, because "The leader" and "The leaders" may both be offered.
+    /// two must be closest to the other, because "The leader" and "The leaders" may both be
+    /// offered.
     fn counterpart<'b>(
         &self,
         choice: &Choice<'_>,
@@ -89,10 +88,11 @@ impl<'a> Choices<'a> {
         self.0.iter().any(|choice| self.counterpart(choice, new).is_some())
     }
 
-    /// Returns `true` if the words of `pick` suggest that it has been reworded into a choice with the
-    /// opposite grade, as when "Yes" was right, and "Yes, sometimes" is now wrong.
-    fn suggests_other_grade(&self, pick: &str, was_right: bool, new: &Choices<'_>) -> bool {
-        let words = Vocabulary::new([pick]);
+    /// Returns `true` if the words that set `pick` apart from the other choices are now in a choice
+    /// with the opposite grade, as when "Yes" was right, and "Yes, sometimes" is now wrong.
+    fn suggests_other_grade(&self, pick: &Choice<'_>, new: &Choices<'_>) -> bool {
+        let others = self.0.iter().map(|choice| choice.text).filter(|text| *text != pick.text);
+        let words = Vocabulary::new([pick.text]).without(&Vocabulary::new(others));
         let likeness = |is_right: bool| {
             let reworded = new.0.iter().filter(|choice| {
                 choice.may_be_key == is_right && new.counterpart(choice, self).is_none()
@@ -102,7 +102,15 @@ impl<'a> Choices<'a> {
                 .max()
                 .unwrap_or(0)
         };
-        likeness(!was_right) > likeness(was_right)
+        pick.is_offered && likeness(!pick.may_be_key) > likeness(pick.may_be_key)
+    }
+
+    /// Returns `true` if `pick` may be a `new` choice with the grade `is_right`. Older progress
+    /// kept a pick's spelling when a typo was corrected, and doesn't say which choice was right.
+    fn may_be_respelled_as(&self, pick: &Choice<'_>, is_right: bool, new: &Choices<'_>) -> bool {
+        let is_key_unknown = self.possible_keys().count() > 1;
+        let lookalike = new.closest_to(pick).filter(|choice| choice.may_be_key == is_right);
+        is_key_unknown && !pick.is_offered && lookalike.is_some()
     }
 
     /// Grades `answer`, with which these choices were listed, by the `new` contents. Returns `None`
@@ -119,18 +127,13 @@ impl<'a> Choices<'a> {
         let is_key_new = new.possible_keys().all(|key| new.counterpart(key, self).is_none());
         let is_key_gone = self.possible_keys().all(|key| self.counterpart(key, &new).is_none());
         let is_key_reworded = is_key_new && is_key_gone;
+        let keeps_grade = is_key_reworded || self.has_same_key_in(&new);
         let text = match self.counterpart(pick, &new) {
             Some(choice) => choice.text,
-            None if is_key_reworded && self.suggests_other_grade(text, *was_right, &new) => {
-                return None;
-            }
-            None if is_key_reworded || self.has_same_key_in(&new) => {
-                if *was_right {
-                    key
-                } else {
-                    text
-                }
-            }
+            None if is_key_reworded && self.suggests_other_grade(pick, &new) => return None,
+            None if self.may_be_respelled_as(pick, !was_right, &new) => return None,
+            None if keeps_grade && *was_right => key,
+            None if keeps_grade => text,
             // The key has moved. The answer is wrong if it was the old key, or if the student had
             // the new key to choose from too.
             None if *was_right || pick.is_offered && !is_key_new => text,

@@ -24,7 +24,8 @@ use super::similarity::{Phrase, Vocabulary};
 /// choices are. Otherwise the author has replaced the exercise.
 const MIN_SHARED_PERCENT: usize = 40;
 
-/// How well some work fits an exercise. Fits are compared field by field, and the greater is better.
+/// How well some work fits an exercise. Fits are compared field by field, and the greater is
+/// better.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent criteria")]
 struct Fit {
@@ -72,8 +73,9 @@ impl<'a> Candidate<'a> {
         }
     }
 
-    /// Returns `true` if `fit` is with a reworded exercise, and `other` has more of this one's words
-    /// than that exercise does. `other` may then be this exercise with a new title and new wording.
+    /// Returns `true` if `fit` is with a reworded exercise, and `other` has more of this one's
+    /// words than that exercise does. `other` may then be this exercise with a new title and new
+    /// wording.
     fn is_closer_to(&self, other: &Candidate<'_>, fit: Fit) -> bool {
         !fit.asks_same && self.other_words.shared_percent(&other.other_words) > fit.shared_percent
     }
@@ -122,8 +124,9 @@ impl<'a> Candidate<'a> {
 /// Pairs the exercises of two versions, beginning with the best fits. Returns each pair as an index
 /// into `olds` and an index into `news`.
 ///
-/// A guess could give a false grade, so a doubtful pair is left out. That applies if an equally good
-/// pair has a side in common with it, or if it is a rewording and an unpaired exercise is closer.
+/// A guess could give a false grade, so a doubtful pair is left out. That applies if an equally
+/// good pair has a side in common with it, or if it is a rewording and an unpaired exercise is
+/// closer.
 pub(super) fn best_pairs(olds: &[Candidate<'_>], news: &[Candidate<'_>]) -> Vec<(usize, usize)> {
     let pairs_by_fit = iproduct!(0..olds.len(), 0..news.len())
         .filter_map(|(old, new)| Some((olds[old].fit(&news[new])?, (old, new))))

@@ -5,24 +5,30 @@
 use std::iter::zip;
 
 use itertools::{EitherOrBoth, Itertools};
+use unicode_width::UnicodeWidthChar;
 
 const MIN_LETTERS_FOR_TYPO: usize = 4;
 
 /// Returns `text` without the punctuation at its end.
-fn without_final_punctuation(text: &str) -> &str {
+pub(super) fn without_final_punctuation(text: &str) -> &str {
     text.trim_end_matches(['.', '!', '?', ',', ';', ':', '…', '。'])
 }
 
-fn words_in(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|char: char| !char.is_alphanumeric()).filter(|word| !word.is_empty())
+/// Returns `true` for a character of a script such as Chinese, which has no spaces between words.
+fn is_wide(char: char) -> bool {
+    char.width() == Some(2)
 }
 
-/// Returns `false` if changing one character of `word` is likely to change its meaning. That applies
-/// to a short word such as "one", and to a word with a digit such as `p1a`. It also applies to a
-/// script without letter case, such as Chinese, in which one character may be a word.
+/// Returns the words of `text`. Each [wide](is_wide) character ends a word.
+fn words_in(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|char: char| !char.is_alphanumeric()).flat_map(|run| run.split_inclusive(is_wide))
+}
+
+/// Returns `false` if changing one character of `word` is likely to change its meaning, as in "one"
+/// or `p1a`.
 fn can_have_typo(word: &str) -> bool {
     word.chars().count() >= MIN_LETTERS_FOR_TYPO
-        && word.chars().all(|char| char.is_lowercase() || char.is_uppercase())
+        && !word.contains(|char: char| char.is_numeric() || is_wide(char))
 }
 
 /// A text without its whitespace, and without the punctuation that follows a word.
@@ -73,6 +79,12 @@ impl Vocabulary {
         let words = texts.into_iter().flat_map(words_in).map(str::to_lowercase);
         let words = words.map(|word| (crc32fast::hash(word.as_bytes()), word.len()));
         Self(words.sorted_unstable().dedup().collect())
+    }
+
+    /// Returns the words that `other` doesn't have.
+    pub(super) fn without(mut self, other: &Self) -> Self {
+        self.0.retain(|word| other.0.binary_search(word).is_err());
+        self
     }
 
     /// Returns the percentage of their words that two vocabularies share. Each word is weighted by

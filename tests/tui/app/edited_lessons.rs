@@ -300,12 +300,28 @@ fn corrected_grade_survives_a_later_edit_of_the_picked_choice() {
 }
 
 #[test]
-fn older_answer_is_regraded_if_the_older_release_has_seen_its_typo_corrected() {
+fn older_answer_whose_typo_the_older_release_has_seen_corrected_gets_no_false_grade() {
     // That release updated the choices, but neither the spelling nor the grade of the pick.
     let mut older = without_keys(&answered_quorum(1));
     older.exercises =
         without_keys(&open(&edited(QUORUM, FIX_CHOICE), &older).saved_progress()).exercises;
-    assert_eq!(outcomes(&older, &edited(QUORUM, &[SWAP_KEY, FIX_CHOICE].concat())), [WRONG]);
+    assert_eq!(outcomes(&older, &edited(QUORUM, FIX_CHOICE)), [RIGHT]);
+    assert_eq!(outcomes(&older, &edited(QUORUM, &[SWAP_KEY, FIX_CHOICE].concat())), [SKIPPED]);
+}
+
+#[test]
+fn word_that_all_choices_share_does_not_suggest_a_new_key() {
+    let lesson = |edits: Edits<'_>| edited(QUORUM, &[FIX_CHOICE, edits].concat());
+    let reworded = lesson(&[("Two acceptors", "A majority"), ("Three acceptors", "All acceptors")]);
+    let answered = Tui::lesson(&lesson(&[])).press("> 1").saved_progress();
+    assert_eq!(outcomes(&answered, &reworded), [RIGHT]);
+}
+
+#[test]
+fn one_character_of_a_chinese_question_is_a_small_change() {
+    let lesson = |ask| quiz(&[("Q1", "", ask)]);
+    let answered = Tui::lesson(&lesson("领导者需要接受者的承若吗？")).press("1").saved_progress();
+    assert_eq!(outcomes(&answered, &lesson("领导者需要接受者的承诺吗？")), [RIGHT]);
 }
 
 #[test]
