@@ -9,7 +9,7 @@
 //! | `files/` | Runs and event logs that a user saved, exported or typed |
 //! | `links.txt`, `page-storage.json` | The web page's links and local storage |
 //! | `facts/` | The [facts] that commit b59cd49e found in each of those files |
-//! | `4d115ab0/` | What [that release](release_4d115ab0) added to the format, with its own `facts/` |
+//! | `4d115ab0/` | What [that release](release_4d115ab0) added to the format |
 //!
 //! `web/tests/format_1.rs` checks the web page's files.
 

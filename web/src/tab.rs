@@ -423,8 +423,8 @@ impl Tab {
         Ok(effects)
     }
 
-    /// Creates a link to what is on screen, and stores it in the response. If a run or a lesson is too
-    /// long for a link, it is downloaded as a file instead.
+    /// Creates a link to what is on screen, and stores it in the response. If a run or a lesson is
+    /// too long for a link, it is downloaded as a file instead.
     fn share(&mut self) -> Result<(), Box<dyn Error>> {
         let session =
             self.app.session().ok_or("First open the lesson or the run that you want to share.")?;

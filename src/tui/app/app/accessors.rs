@@ -35,7 +35,8 @@ impl App {
         self.workspace.save_status().error()
     }
 
-    /// Returns [`Self::save_error`], unless it concerns only runs and lessons that aren't on screen.
+    /// Returns [`Self::save_error`], unless it concerns only runs and lessons that aren't on
+    /// screen.
     pub fn save_error_on_screen(&self) -> Option<&str> {
         let is_unsaved = |file| self.workspace.save_status().is_unsaved(file);
         let is_affected =

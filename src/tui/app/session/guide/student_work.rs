@@ -60,7 +60,8 @@ impl StudentWork {
         let outdated_steps = (titles.len() > 0).then(|| {
             let titles = join_with_and(titles);
             format!(
-                "Your steps on {titles} no longer work, but they are kept in case the edit is undone."
+                "Your steps on {titles} no longer work, but they are kept in case the edit is \
+                 undone."
             )
         });
         let new_answers =
