@@ -95,7 +95,7 @@ impl Vocabulary {
             match words {
                 EitherOrBoth::Both((_, length), _) => shared += 2 * length,
                 EitherOrBoth::Left((_, length)) | EitherOrBoth::Right((_, length)) => {
-                    unshared += length
+                    unshared += length;
                 }
             }
         }
