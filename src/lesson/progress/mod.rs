@@ -274,7 +274,7 @@ mod tests {
         let contents: ExerciseContents = ron::from_str(contents).unwrap();
         let exercises = ["shown", "wrong"].map(|title| (title.to_owned(), contents.clone())).into();
         let help = BTreeMap::from([("shown".to_owned(), Help::Solution)]);
-        let backup = LessonProgress { exercises, help, ..with_answers(&[("wrong", false)]) };
+        let backup = LessonProgress { help, exercises, ..with_answers(&[("wrong", false)]) };
         let merged = with_answers(&[("shown", true), ("wrong", true)]).with_backup(&backup);
         assert_eq!(merged.answers["shown"], FirstAnswer::AfterReveal);
         assert_eq!(merged.answers["wrong"], backup.answers["wrong"]);
