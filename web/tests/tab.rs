@@ -480,22 +480,17 @@ fn run_with_a_very_long_summary_is_listed_with_all_its_captions() {
 }
 
 #[test]
-fn plain_runs_are_compressed_only_if_they_take_much_room_and_open_unchanged() {
+fn plain_run_is_compressed_and_opens_unchanged() {
     let mut author = Browser::default().open("#timed");
     author.press("g");
     author.wait(5);
     let text = author.scenario().to_ron();
-    for (count, is_compressed) in [(1, false), (200_000 / text.len() + 1, true)] {
-        let browser = Browser::default();
-        let entries = (0..count).map(|number| (format!("run/{number}"), text.clone()));
-        browser.storage.borrow_mut().extend(entries);
-        browser.open("");
-        assert_eq!(browser.stored("run/0").len() < text.len(), is_compressed);
-        let entry = HistoryEntry { fragment: String::new(), open_work: Some("run/0".to_owned()) };
-        let tab = browser.load(entry);
-        assert_eq!(tab.scenario().to_ron(), text);
-        assert_eq!(tab.inner.app().workspace().library().saved_runs().len(), count);
-    }
+    let browser = Browser::default();
+    browser.storage.borrow_mut().insert("run/0".to_owned(), text.clone());
+    browser.open("");
+    assert!(browser.stored("run/0").len() < text.len());
+    let entry = HistoryEntry { fragment: String::new(), open_work: Some("run/0".to_owned()) };
+    assert_eq!(browser.load(entry).scenario().to_ron(), text);
 }
 
 #[test]
