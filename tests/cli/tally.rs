@@ -134,6 +134,15 @@ fn results_count_even_if_a_form_has_removed_their_line_breaks() {
 }
 
 #[test]
+fn vertical_tab_is_a_line_break() {
+    for start in ["", "\x1b[0m"] {
+        let text =
+            format!("{start}> a/1, skipped: First\n> a/2, right on the\n> first try: Last\nAnn");
+        assert_eq!(tally(text.replace('\n', "\x0b")), tally(text));
+    }
+}
+
+#[test]
 fn comment_between_two_lines_does_not_split_a_result() {
     let result = result(1, "");
     assert_eq!(tally(result.replace("]\n", "] I had not done the reading.\n")), tally(result));

@@ -19,6 +19,8 @@ use crate::engine::syntax::is_unprintable;
 use crate::lesson::ExerciseOutcome;
 
 const VERSION_DIGITS: usize = 6;
+/// Word breaks a line with a vertical tab.
+const LINE_BREAKS: [char; 2] = ['\n', '\x0b'];
 
 /// One student's line for one question or task.
 pub(super) struct ResultLine {
@@ -54,7 +56,10 @@ fn without_escape_codes(text: &str) -> Cow<'_, str> {
         return text.into();
     }
     // Go line by line, because an unfinished code would take all the text after it.
-    text.lines().flat_map(|line| strip_str(line).chain(["\n"])).collect::<String>().into()
+    text.split(LINE_BREAKS)
+        .flat_map(|line| strip_str(line).chain(["\n"]))
+        .collect::<String>()
+        .into()
 }
 
 fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
@@ -85,7 +90,8 @@ fn plain_text(text: &str) -> String {
     let mut decoded = html_escape::decode_html_entities(&without_tags).into_owned();
     decoded.retain(|char| char.is_whitespace() || !is_unprintable(char));
     // A result contains no `"` either. In a CSV file, that character or a tab ends a cell.
-    let lines = decoded.split(['\n', '\r', '"', '\t']);
+    let lines =
+        decoded.split(|char| LINE_BREAKS.contains(&char) || ['\r', '"', '\t'].contains(&char));
     lines
         .map(|line| line.trim_start_matches(|char: char| char == '>' || char.is_whitespace()))
         .join("\n")
