@@ -88,11 +88,13 @@ impl<'a> Choices<'a> {
         self.0.iter().any(|choice| self.counterpart(choice, new).is_some())
     }
 
-    /// Returns `true` if the words that set `pick` apart from the other choices are now in a choice
-    /// with the opposite grade, as when "Yes" was right, and "Yes, sometimes" is now wrong.
-    fn suggests_other_grade(&self, pick: &Choice<'_>, new: &Choices<'_>) -> bool {
-        let others = self.0.iter().map(|choice| choice.text).filter(|text| *text != pick.text);
-        let words = Vocabulary::new([pick.text]).without(&Vocabulary::new(others));
+    /// Returns `true` if the words of `pick` are now in a choice with the opposite grade, as when
+    /// "Yes" was right, and "Yes, sometimes" is now wrong. A word doesn't count if all the
+    /// reworded choices had it.
+    fn suggests_other_grade(&self, pick: &str, was_right: bool, new: &Choices<'_>) -> bool {
+        let gone = self.0.iter().filter(|choice| self.counterpart(choice, new).is_none());
+        let all = gone.map(|choice| Vocabulary::new([choice.text])).collect_vec();
+        let words = Vocabulary::new([pick]).without_common_words(&all);
         let likeness = |is_right: bool| {
             let reworded = new.0.iter().filter(|choice| {
                 choice.may_be_key == is_right && new.counterpart(choice, self).is_none()
@@ -102,7 +104,7 @@ impl<'a> Choices<'a> {
                 .max()
                 .unwrap_or(0)
         };
-        pick.is_offered && likeness(!pick.may_be_key) > likeness(pick.may_be_key)
+        likeness(!was_right) > likeness(was_right)
     }
 
     /// Returns `true` if `pick` may be a `new` choice with the grade `is_right`. Older progress
@@ -130,7 +132,9 @@ impl<'a> Choices<'a> {
         let keeps_grade = is_key_reworded || self.has_same_key_in(&new);
         let text = match self.counterpart(pick, &new) {
             Some(choice) => choice.text,
-            None if is_key_reworded && self.suggests_other_grade(pick, &new) => return None,
+            None if is_key_reworded && self.suggests_other_grade(text, *was_right, &new) => {
+                return None;
+            }
             None if self.may_be_respelled_as(pick, !was_right, &new) => return None,
             None if keeps_grade && *was_right => key,
             None if keeps_grade => text,

@@ -76,15 +76,24 @@ pub(super) struct Vocabulary(Vec<(u32, usize)>);
 
 impl Vocabulary {
     pub(super) fn new<'a>(texts: impl IntoIterator<Item = &'a str>) -> Self {
-        let words = texts.into_iter().flat_map(words_in).map(str::to_lowercase);
+        // Unrelated texts share many single wide characters, so join each with the next two.
+        let triples = |text| words_in(text).chain(["", ""]).tuple_windows();
+        let words = texts.into_iter().flat_map(triples).map(|(word, second, third)| {
+            if word.ends_with(is_wide) {
+                [word, second, third].concat()
+            } else {
+                word.to_lowercase()
+            }
+        });
         let words = words.map(|word| (crc32fast::hash(word.as_bytes()), word.len()));
         Self(words.sorted_unstable().dedup().collect())
     }
 
-    /// Returns the words that `other` doesn't have.
-    pub(super) fn without(mut self, other: &Self) -> Self {
-        self.0.retain(|word| other.0.binary_search(word).is_err());
-        self
+    /// Leaves out the words that all the `others` have too, unless no word would remain.
+    pub(super) fn without_common_words(self, others: &[Self]) -> Self {
+        let mut words = self.0.clone();
+        words.retain(|word| !others.iter().all(|other| other.0.contains(word)));
+        if words.is_empty() { self } else { Self(words) }
     }
 
     /// Returns the percentage of their words that two vocabularies share. Each word is weighted by

@@ -318,6 +318,39 @@ fn word_that_all_choices_share_does_not_suggest_a_new_key() {
 }
 
 #[test]
+fn key_that_moves_while_the_choices_are_reworded_gives_no_false_grade() {
+    let lesson = |choices: [&str; 3]| {
+        let old = ["Two acceptrs", "Three acceptors", "Nobody"];
+        edited(QUORUM, &old.into_iter().zip(choices).collect_vec())
+    };
+    for versions in [
+        &[["L0", "L1", "Both L0 and L1"], ["Only L1", "Only L0", "Both L0 and L1"]][..],
+        &[
+            ["Two", "Three", "None"],
+            ["Two", "Three of them", "None"],
+            ["Three nodes", "Two nodes", "None"],
+        ],
+    ] {
+        for keys in ["> 1", "> 2"] {
+            let mut saved = Tui::lesson(&lesson(versions[0])).press(keys).saved_progress();
+            for &version in versions {
+                saved = open(&lesson(version), &saved).saved_progress();
+            }
+            let last = lesson(versions[versions.len() - 1]);
+            assert_eq!(outcomes(&saved, &last), [SKIPPED], "{versions:?} {keys}");
+        }
+    }
+}
+
+#[test]
+fn replaced_chinese_question_is_new_although_it_has_many_of_the_same_characters() {
+    let lesson = |ask| quiz(&[("Q1", "", ask)]);
+    let first = lesson("领导者在收到多数接受者的承诺之后可以发送提案吗？");
+    let answered = Tui::lesson(&first).press("1").saved_progress();
+    assert_eq!(outcomes(&answered, &lesson("接受者在崩溃之后可以忘记它的承诺吗？")), [SKIPPED]);
+}
+
+#[test]
 fn one_character_of_a_chinese_question_is_a_small_change() {
     let lesson = |ask| quiz(&[("Q1", "", ask)]);
     let answered = Tui::lesson(&lesson("领导者需要接受者的承若吗？")).press("1").saved_progress();
