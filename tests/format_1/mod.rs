@@ -10,10 +10,12 @@
 //! | `links.txt`, `page-storage.json` | The web page's links and local storage |
 //! | `facts/` | The [facts] that commit b59cd49e found in each of those files |
 //! | `4d115ab0/` | What [that release](release_4d115ab0) added to the format |
+//! | `19afc94e/` | What [that release](release_19afc94e) added |
 //!
 //! `web/tests/format_1.rs` checks the web page's files.
 
 mod facts;
+mod release_19afc94e;
 mod release_4d115ab0;
 
 use std::fs;
