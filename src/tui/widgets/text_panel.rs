@@ -234,14 +234,34 @@ pub(super) fn draw_text_and_choices(
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) -> bool {
-    let rows = rows_above_choices(text, area.width, banner_width);
+    let mut rows = rows_above_choices(text, area.width, banner_width);
     let rows_left = area.height.saturating_sub(u16::try_from(rows.len()).unwrap_or(u16::MAX));
     let height = choices_height(&text.choices, area.width).min(rows_left.max(MIN_CHOICE_ROWS));
     let [text_area, choices_area] =
         Layout::vertical([Constraint::Fill(1), Constraint::Length(height)]).areas(area);
+    if rows.len() > text_area.height.into() && !text.ask.is_empty() {
+        rows = with_text_cut_before_ask(rows, text, text_area, banner_width);
+    }
     draw_rows(rows, text_area, buf);
     draw_choices(&text.choices, choices_area, buf, clicks);
     text_and_choices_height(text, area.width) <= area.height
+}
+
+/// Shortens the `rows` of a question, which don't fit in `area`. The text before the question is cut
+/// first, because the choices make no sense without the question.
+fn with_text_cut_before_ask(
+    mut rows: Vec<Line<'static>>,
+    text: &TextPanel,
+    area: Rect,
+    banner_width: u16,
+) -> Vec<Line<'static>> {
+    let only_ask = TextPanel { markdown: text.ask.clone(), ..text.clone() };
+    let last_rows = rows_above_choices(&only_ask, area.width, banner_width);
+    let Some(room) = usize::from(area.height).checked_sub(last_rows.len() + 1) else {
+        return last_rows;
+    };
+    rows.truncate(room);
+    chain!(rows, [Line::styled(TEXT_IS_TOO_LONG, FAULT)], last_rows).collect()
 }
 
 /// Draws `choices`. If they don't all fit, the last row says how many are hidden.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use itertools::iproduct;
 use paxoscope::engine::protocol::ProcessId;
 
 use crate::common::screen::Tui;
@@ -78,6 +79,23 @@ fn text_and_choices_that_do_not_fit_are_marked() {
             right: (text: "A {long}", why: "Yes."), wrong: [(text: "B {long}", why: "No.")]))"#
     );
     Tui::pages(&question).shows(HIDDEN_CHOICES);
+}
+
+#[test]
+fn long_text_of_a_question_is_cut_before_its_ask_and_its_feedback_are() {
+    for (words, show) in iproduct!((10..400).step_by(15), ["", "shows: [],"]) {
+        let say = "word ".repeat(words);
+        let mut tui = Tui::pages(&format!(
+            r#"Page(title: "T", say: "{say}", {show} kind: Question(ask: "Which?", position: 1,
+                right: (text: "A", why: "Yes."), wrong: [(text: "B", why: "Think again.")]))"#
+        ));
+        for keys in ["", "2"] {
+            let text = tui.press(keys).text();
+            assert_eq!(text.matches("Which?").count(), 1, "{text}");
+            assert_eq!(text.contains(CUT_OFF_TEXT), text.matches("word").count() < words, "{text}");
+        }
+        tui.shows("WRONG").shows("Think again.");
+    }
 }
 
 #[test]

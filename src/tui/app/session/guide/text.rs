@@ -22,6 +22,8 @@ pub struct TextPanel {
     pub explanation: String,
     /// The text, in Markdown.
     pub markdown: String,
+    /// The question with which `markdown` ends, or an empty string if the page has no question.
+    pub ask: String,
     /// The numbered choices.
     pub choices: Vec<ChoiceRow>,
     /// How the student has just done, if they have answered a question or finished a task.
@@ -93,9 +95,11 @@ fn panel_of(
     wrong_picks: &BTreeSet<usize>,
 ) -> TextPanel {
     let texts = quiz_choices(frame).iter().map(|choice| choice.text.clone());
+    let question = frame.page_spec().question().filter(|_| !frame.shows_student_result());
     TextPanel {
         explanation: choice_state.explanation(frame).unwrap_or_default(),
         markdown: frame.text.clone(),
+        ask: question.map(|question| question.ask.to_string()).unwrap_or_default(),
         choices: choice_state.rows(frame, texts.collect(), wrong_picks),
         grade: choice_state.grade_of_answer(frame),
         is_task: frame.task().is_some(),
