@@ -236,7 +236,7 @@ fn starts_list_or_code(text: &str) -> bool {
 }
 
 /// Returns the byte offset of the first line such as `[1]: https://example.org`.
-fn first_link_definition(text: &str) -> Option<usize> {
+pub(super) fn first_link_definition(text: &str) -> Option<usize> {
     let parser = Parser::new(text);
     parser.reference_definitions().iter().map(|(_, definition)| definition.span.start).min()
 }

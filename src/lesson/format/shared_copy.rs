@@ -2,8 +2,10 @@
 //! the source from a link.
 
 use super::lesson::Lesson;
-use super::page::Page;
+use super::markdown::first_link_definition;
+use super::page::{MarkdownText, Page};
 use super::tokens::{Token, tokens};
+use crate::engine::syntax::quote_user_input;
 
 const NOTES_FIELD: &str = "notes";
 /// The fields that hold the prose of a page, at any depth. The page's title is not among them,
@@ -22,11 +24,23 @@ const PROSE_FIELDS: [&str; 12] = [
     "phrasings",
     "related_questions",
 ];
+/// The fields that the screen shows as paragraphs of Markdown, and so without any link definitions.
+const PARAGRAPH_FIELDS: [&str; 6] = ["about", "say", "after", "ask", "why", "hints"];
 
 /// The error for a lesson whose private parts couldn't be removed.
 #[derive(Debug, thiserror::Error)]
-#[error("Can't share this lesson until you delete its notes and hidden pages from the file.")]
-pub struct PrivatePartsRemain;
+pub enum PrivatePartsRemain {
+    /// The copy doesn't parse, or it still has a note or the text of a hidden page. That could
+    /// happen if the source used syntax that the parser knows, but our own scanner doesn't.
+    #[error("Can't share this lesson until you delete its notes and hidden pages from the file.")]
+    NotesOrHiddenPages,
+    /// A text has this link definition. Some authors write comments that way, as in `[//]: # (…)`.
+    #[error(
+        "Can't share this lesson, because a link would reveal a line that the screen hides: {0}. \
+         Delete that line, or move it to the page's `notes`."
+    )]
+    LinkDefinition(String),
+}
 
 /// Returns the source of `lesson` without its comments, and with empty strings in place of the
 /// speaker notes and the prose of hidden pages. That copy shows the same screens as the original.
@@ -34,20 +48,19 @@ pub struct PrivatePartsRemain;
 ///
 /// # Errors
 ///
-/// Fails if the copy doesn't parse, or if it still has a note or the text of a hidden page. That
-/// could happen if the source used syntax that the parser knows, but our own scanner doesn't.
+/// Fails if the copy would still hold text that the screen doesn't show.
 pub fn source_for_students(lesson: &Lesson) -> Result<String, PrivatePartsRemain> {
-    let copy = without_private_parts(lesson);
+    let copy = without_private_parts(lesson)?;
     let is_public = |page: &Page| {
         page.notes.as_deref().is_none_or(str::is_empty) && (!page.hidden || page.say.is_empty())
     };
     match Lesson::parse(&lesson.file, &copy) {
         Ok(parsed) if parsed.pages.iter().all(is_public) => Ok(copy),
-        Ok(_) | Err(_) => Err(PrivatePartsRemain),
+        Ok(_) | Err(_) => Err(PrivatePartsRemain::NotesOrHiddenPages),
     }
 }
 
-fn without_private_parts(lesson: &Lesson) -> String {
+fn without_private_parts(lesson: &Lesson) -> Result<String, PrivatePartsRemain> {
     let mut place = Place::default();
     let mut copy = String::new();
     for (token, text) in tokens(lesson.source(), 0) {
@@ -57,13 +70,23 @@ fn without_private_parts(lesson: &Lesson) -> String {
                 copy += "\"\"";
                 continue;
             }
+            Token::String(_) if place.holds_paragraphs() => check_has_no_link_definition(text)?,
             Token::String(_) => {}
             Token::Word => place.last_word = text,
             Token::Other => place.pass_punctuation(text),
         }
         copy += text;
     }
-    copy
+    Ok(copy)
+}
+
+/// Checks the Markdown in `literal`, which is a string as it is written in the lesson's file.
+fn check_has_no_link_definition(literal: &str) -> Result<(), PrivatePartsRemain> {
+    let text: MarkdownText = ron::from_str(literal).unwrap_or_default();
+    match first_link_definition(&text).and_then(|start| text[start..].lines().next()) {
+        Some(line) => Err(PrivatePartsRemain::LinkDefinition(quote_user_input(line))),
+        None => Ok(()),
+    }
 }
 
 /// The place that a scan of a lesson's source has reached.
@@ -92,6 +115,12 @@ impl Place<'_> {
             (",", Some(bracket)) => bracket.index += 1,
             _ => {}
         }
+    }
+
+    /// Returns `true` if a string at this place is in one of the [`PARAGRAPH_FIELDS`].
+    fn holds_paragraphs(&self) -> bool {
+        let field = self.brackets.iter().rev().find_map(|bracket| bracket.field);
+        field.is_some_and(|field| PARAGRAPH_FIELDS.contains(&field))
     }
 
     /// Returns `true` if a string at this place is a speaker note, or prose of a hidden page.
