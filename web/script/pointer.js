@@ -12,7 +12,9 @@ const DOUBLE_TAP = { milliseconds: 500, pixels: 30 }
 
 let wheelDistance = 0
 let mouseDown // The latest mousedown event.
-let lastTap // The latest tap or click that counted: its event, its control, `neighbors` and `hadResult`.
+// The latest tap or click that counted: its event, its control, `neighbors`, `hadResult` and
+// `closedMenu`.
+let lastTap
 
 // Returns the first clickable area of the grid within `tolerance` pixels of the pointer.
 function areaAt({ clientX, clientY }, tolerance = 0) {
@@ -65,13 +67,15 @@ function neighborsOf(click) {
 }
 
 // Stops the second half of a double tap or a double click if the first half has put another control
-// under the pointer. The user hasn't seen that control, and it might record an answer or a hint.
+// under the pointer, or has closed the menu. The user didn't aim at the control that the second half
+// would hit, and it might record an answer or a hint.
 function ignoreAccidentalTap(event) {
   // A click that comes from the keyboard has a `detail` of 0.
   if (event.detail === 0) return
   const control = clickedControl(event)
   if (lastTap === undefined || !isAccidental(event, control)) {
-    lastTap = { event, ...control, neighbors: neighborsOf(event), hadResult: result !== null }
+    const closedMenu = isMenuOpen() && event.target !== ui.moreInMenu
+    lastTap = { event, ...control, neighbors: neighborsOf(event), hadResult: result !== null, closedMenu }
     return
   }
   event.preventDefault()
@@ -87,7 +91,7 @@ function isAccidental(event, { label, isStep }) {
   // The button that takes a step changes its label during ordinary paging, so its taps count all the
   // same. The exception is a result that has just appeared, which the tap could close unread.
   const isPaging = isStep && lastTap.isStep && (result === null || lastTap.hadResult)
-  return isDoubleTap && !wasThere && !isPaging
+  return isDoubleTap && (lastTap.closedMenu || !wasThere && !isPaging)
 }
 
 // Returns the event for a click, or undefined if it hit nothing.

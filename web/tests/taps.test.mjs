@@ -69,6 +69,16 @@ test("a double tap on Next doesn't ask for a hint on the next page", async () =>
   })
 })
 
+test("a double tap that closes the menu doesn't pick the answer behind it", async () => {
+  await assertDoubleTapCountsOnce("#leader-election/3", PHONE, async page => {
+    await page.locator("#more").dispatchEvent("click")
+    const isUncovered = ([x, y]) => document.elementFromPoint(x, y).closest("#text button") !== null
+    const point = await pointOn(page, "#text", await page.locator("#text button").nth(1).textContent(), 0.05)
+    assert(await page.evaluate(isUncovered, point))
+    return point
+  })
+})
+
 test("a quick tap on a neighboring button that was already there counts", async () => {
   const page = await open("#sandbox", PHONE)
   await press(page, "c", "A", "0", "z", "c", "A", "1", "z", "c", "A", "2", "q", "5")
