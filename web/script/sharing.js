@@ -38,7 +38,8 @@ async function openFile(file) {
 
 function download({ name, text }) {
   const link = document.createElement("a")
-  link.href = URL.createObjectURL(new Blob([text]))
+  // Without a type, some phones would append ".txt" to the name.
+  link.href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }))
   link.download = name
   link.click()
 }
