@@ -43,7 +43,9 @@ function draw(screen, isAnimating) {
   // Also keep it during an animation, so that autoplay doesn't undo the user's own scrolling.
   const keepsPosition = isSameList || isAnimating && !scrollTarget
   scrollTarget = ui.text.children[screen.scrollTarget]
-  if (isNewText && scrollTarget) scrollTextTo(scrollTarget)
+  // A notice is at the top of the text.
+  if (screen.hasNewNotice) ui.text.scrollTop = 0
+  else if (isNewText && scrollTarget) scrollTextTo(scrollTarget)
   else if (isNewText && !keepsPosition && selectedRow) scrollTextTo(selectedRow)
   else if (isNewText && !keepsPosition) ui.text.scrollTop = 0
   else if (isNewText) selectedRow?.scrollIntoView({ block: "nearest" })

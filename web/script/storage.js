@@ -2,6 +2,8 @@
 
 const STORAGE_PREFIX = "paxoscope/1/"
 const RUN_PREFIX = "run/"
+const PROGRESS_PREFIX = "progress/"
+const BACKUP_PREFIX = "unreadable/"
 // The runs may take this much of the roughly five million characters that a browser stores. The
 // rest is reserved for lessons and the student's answers.
 const MAX_CHARACTERS_OF_RUNS = 3_000_000
@@ -22,11 +24,9 @@ function unlessBlocked(action) {
   }
 }
 
-function storedKeys() {
-  const keys = unlessBlocked(() => Object.keys(localStorage)) ?? []
-  return keys.filter(key => key.startsWith(STORAGE_PREFIX)).map(key => key.slice(STORAGE_PREFIX.length))
-}
-
+// Returns the app's own keys among the `keys` of local storage, without their prefix.
+const ownKeys = keys => keys.filter(key => key?.startsWith(STORAGE_PREFIX)).map(key => key.slice(STORAGE_PREFIX.length))
+const storedKeys = () => ownKeys(unlessBlocked(() => Object.keys(localStorage)) ?? [])
 const storedText = key => unlessBlocked(() => localStorage.getItem(STORAGE_PREFIX + key)) ?? ""
 const storedLength = key => storedText(key).length
 
@@ -40,17 +40,30 @@ function readChanges(keys = [...storedKeys(), ...knownEntries.keys()]) {
 }
 
 // Tells the app what other tabs have written or removed, among `keys` or else in all entries.
+// Returns the keys of those entries.
 function passOnChanges(keys) {
   const stored = readChanges(keys)
-  if (Object.keys(stored).length === 0) return
-  // Discard this tab's pending writes of those entries, because a retry would undo the changes.
-  for (const key in stored) delete unwritten[key]
+  const changedKeys = Object.keys(stored)
+  if (changedKeys.length === 0) return []
+  // Discard this tab's pending writes of those entries, because a retry would undo the changes. The
+  // app responds with other writes that keep its unsaved work.
+  for (const key of changedKeys) delete unwritten[key]
   send({ stored })
   flushUnwritten()
+  return changedKeys
 }
 
-function onStorage({ key }) {
-  if (key?.startsWith(STORAGE_PREFIX)) passOnChanges([key.slice(STORAGE_PREFIX.length)])
+// Brings the app and the copies up to date with the whole storage, and has the app merge any backups.
+function catchUp() {
+  updateCopies(passOnChanges())
+  send("mergeBackups")
+}
+
+async function onStorage({ key }) {
+  const areCopiesBack = await restoreCopies()
+  // The key is null if the storage has been cleared.
+  if (key === null && !areCopiesBack) passOnChanges()
+  else passOnChanges(ownKeys([key]))
 }
 
 function onHide() {
@@ -68,16 +81,15 @@ function exceedsLimitOfRuns(key, text) {
 }
 
 // Stores the entry, or removes it if `text` is empty. Returns whether that worked.
-function writeEntry(key, text) {
+function storeText(key, text) {
   return unlessBlocked(() => {
     // WebKit counts two bytes for each character of a string that comes from JSON.parse. After a
     // round trip through UTF-8, it counts one byte if the string is ASCII.
-    const copy = new TextDecoder("utf-8", { ignoreBOM: true }).decode(new TextEncoder().encode(text))
-    if (text) localStorage.setItem(STORAGE_PREFIX + key, copy)
+    const compact = new TextDecoder("utf-8", { ignoreBOM: true }).decode(new TextEncoder().encode(text))
+    if (text) localStorage.setItem(STORAGE_PREFIX + key, compact)
     else localStorage.removeItem(STORAGE_PREFIX + key)
-    knownEntries.set(key, copy)
     return true
-  })
+  }) ?? false
 }
 
 function save(writes) {
@@ -91,12 +103,18 @@ function flushUnwritten() {
   // Begin with the writes that free space, and then write the shortest entries first. A long run
   // then can't take the space that a student's answer needs.
   const rank = ([key, text]) => text.length < storedLength(key) ? 0 : text.length
+  const writtenKeys = []
   let reason = null
   for (const [key, text] of Object.entries(unwritten).sort((first, second) => rank(first) - rank(second))) {
     if (exceedsLimitOfRuns(key, text)) reason ??= "there is no room for runs until you delete one"
-    else if (writeEntry(key, text)) delete unwritten[key]
+    else if (storeText(key, text)) writtenKeys.push(key)
     else reason = "the browser's storage is full or blocked"
   }
+  for (const key of writtenKeys) {
+    knownEntries.set(key, unwritten[key])
+    delete unwritten[key]
+  }
+  updateCopies(writtenKeys)
   const keys = Object.keys(unwritten)
   if (keys.length === 0 && !hasSaveError) return
   hasSaveError = keys.length > 0

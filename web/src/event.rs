@@ -49,6 +49,9 @@ pub enum Event {
     /// was removed.
     #[serde(rename = "stored")]
     StoredByOtherTab(BTreeMap<String, String>),
+    /// The user has come back to this tab, or the script has put its copies of local storage back.
+    /// Backups of progress can now be merged.
+    MergeBackups,
     /// Some writes to local storage have failed, or the last failed write has now succeeded.
     Unwritten {
         /// The keys of the entries that are still waiting to be written.
@@ -58,6 +61,32 @@ pub enum Event {
     },
     /// The script wants to tell the user something, such as "Copied a link to this step."
     Notice(String),
+}
+
+impl Event {
+    /// Returns `true` if the event comes from something that the user has done and expects a
+    /// response to.
+    pub(crate) const fn is_input(&self) -> bool {
+        match self {
+            Self::Start(_)
+            | Self::Key(_)
+            | Self::Click(_)
+            | Self::TextFieldChanged(_)
+            | Self::Paste(_)
+            | Self::Navigate(_)
+            | Self::OpenFile { .. }
+            | Self::Home
+            | Self::Share
+            | Self::Notice(_) => true,
+            Self::Tick
+            | Self::Resize(_)
+            | Self::Wheel(_)
+            | Self::TabHidden
+            | Self::StoredByOtherTab(_)
+            | Self::MergeBackups
+            | Self::Unwritten { .. } => false,
+        }
+    }
 }
 
 /// The state of the browser when the page loads.

@@ -30,7 +30,7 @@ const SIDE_CLASSES: [(Borders, &str); 4] = [
 const HORIZONTAL_RULE: &str = "─";
 const EM_SPACE: char = '\u{2003}';
 
-/// Appends `target` to `targets` and returns its index, which `page.js` sends back on a click.
+/// Appends `target` to `targets` and returns its index, which the script sends back on a click.
 pub(crate) fn register_click_target(target: ClickTarget, targets: &mut Vec<ClickTarget>) -> usize {
     targets.push(target);
     targets.len() - 1

@@ -1,8 +1,8 @@
 //! Keeps the user's *work*, which is their runs and their progress in lessons, in the browser's
 //! local storage. All tabs share that storage.
 //!
-//! Only `page.js` can change the storage, so the methods here return *writes*, which are entries
-//! for the script to store. Writing an empty string removes the entry.
+//! Only `script/storage.js` can change the storage, so the methods here return *writes*, which are
+//! entries for that script to store. Writing an empty string removes the entry.
 //!
 //! A browser stores about five million characters, and the text of a long run can take a million.
 //! Runs are therefore [compressed](crate::deflate), although an entry may also hold a run's plain
@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use paxoscope::lesson::LessonProgress;
 use paxoscope::lesson::format::{Lesson, is_lesson_source};
-use paxoscope::tui::app::{App, SaveData, SaveFileKey, SavedRun};
+use paxoscope::tui::app::{App, ContentLibrary, SaveData, SaveFileKey, SavedRun};
 
 use crate::deflate;
 
@@ -89,19 +89,21 @@ pub(crate) fn lesson_source_key(source: &str) -> Option<String> {
     Some(format!("{LESSON_PREFIX}{}", lesson.id))
 }
 
-/// Tells `app` about the runs, progress and lessons in `entries`, which this tab hasn't written. An
+/// Tells `app` about the runs, progress and lessons in `entries`, which it hasn't saved itself. An
 /// empty entry has been removed. Progress and lessons that don't parse are skipped.
-pub(crate) fn pass_to_app(entries: &Entries, app: &mut App) {
+fn pass_to_app(entries: &Entries, app: &mut App) {
     let latest = entries.get(LATEST_PROGRESS_KEY).and_then(|key| entries.get_key_value(key));
     // The library assumes that the last lesson progress it is given is the most recent, but
     // `entries` is not ordered by time. So after all entries, pass it the `latest` entry again.
     for (key, text) in entries.iter().chain(latest) {
+        if let Some(work) = parse_storage_key(key) {
+            app.set_file_removed(work, text.is_empty());
+        }
         match (parse_storage_key(key), key.strip_prefix(LESSON_PREFIX)) {
             (Some(SaveFileKey::Run(name)), _) if text.is_empty() => {
                 app.library_mut().forget_run(&name)
             }
             (Some(SaveFileKey::Run(name)), _) => {
-                app.stop_saving_to_run_file(&name);
                 app.library_mut().list_run(run_for_listing(&name, text));
             }
             (Some(progress @ SaveFileKey::LessonProgress(_)), _) => {
@@ -118,15 +120,30 @@ pub(crate) fn pass_to_app(entries: &Entries, app: &mut App) {
     }
 }
 
+/// Merges this tab's `own` progress with an `other` tab's. Both started as `baseline`, or as blank
+/// progress if that is `None`. Returns `None` if `other` has been removed or doesn't parse.
+fn merged_progress(own: &str, other: &str, baseline: Option<String>) -> Option<LessonProgress> {
+    let parse = |text: &str| LessonProgress::parse("", text).ok();
+    let (own, baseline) = (parse(own)?, baseline.as_deref().and_then(parse).unwrap_or_default());
+    let other = parse(other)?.matched_to(&own.exercises);
+    Some(own.merged_with(other, &baseline.matched_to(&own.exercises)))
+}
+
 /// This tab's copy of the runs and the lesson progress in local storage.
 ///
 /// If another tab writes a run that is open in this tab, this tab saves its further changes under a
-/// new name. If another tab saves progress in a lesson, that progress replaces this tab's.
+/// new name. If another tab saves progress in a lesson, that progress replaces this tab's. Work that
+/// this tab has failed to write is kept in both cases.
 #[derive(Default)]
 pub(crate) struct LocalStorage {
     entries: Entries,
     /// The keys that this tab was the last to write. Their entries are known to parse.
     keys_written_here: BTreeSet<String>,
+    /// The keys whose writes the script has last reported as failed.
+    unwritten: BTreeSet<String>,
+    /// What each entry of progress was before this tab's latest changes to it. If those changes are
+    /// `unwritten`, this is what the storage still holds.
+    baselines: Entries,
 }
 
 impl LocalStorage {
@@ -155,11 +172,47 @@ impl LocalStorage {
         self.entries.get(&key).map(|entry| plain_text(entry))
     }
 
-    /// Records the `writes` of other tabs.
-    pub(crate) fn record_external_writes(&mut self, writes: &Entries) {
-        self.keys_written_here.retain(|key| !writes.contains_key(key));
-        self.entries.extend(writes.clone());
+    pub(crate) fn set_unwritten(&mut self, keys: BTreeSet<String>) {
+        self.unwritten = keys;
+    }
+
+    /// Returns the work that a reload would lose, because its entry or its lesson's is unwritten.
+    pub(crate) fn unwritten_work(&self) -> BTreeSet<SaveFileKey> {
+        let work_of = |key: &String| match key.strip_prefix(LESSON_PREFIX) {
+            Some(id) => Some(SaveFileKey::LessonProgress(ContentLibrary::custom_id(id))),
+            None => parse_storage_key(key),
+        };
+        self.unwritten.iter().filter_map(work_of).collect()
+    }
+
+    /// Records the `changes` that other tabs have made, and passes them to `app`. Returns the writes
+    /// that keep this tab's unwritten work, whose place those changes have taken.
+    pub(crate) fn receive(&mut self, mut changes: Entries, app: &mut App) -> Entries {
+        let mut writes = Entries::new();
+        for (key, text) in &changes {
+            let own = self.entries.get(key).filter(|_| self.unwritten.contains(key));
+            match parse_storage_key(key) {
+                Some(run @ SaveFileKey::Run(_)) => {
+                    let is_open = app.workspace().files_of_open_sessions().any(|file| *file == run);
+                    if own.is_some() || is_open && !text.is_empty() {
+                        let new_key = storage_key(&app.give_run_new_file(&run));
+                        writes.extend(own.map(|own| (new_key, own.clone())));
+                    }
+                }
+                Some(SaveFileKey::LessonProgress(_)) => {
+                    let baseline = self.baselines.insert(key.clone(), text.clone());
+                    let merged = own.and_then(|own| merged_progress(own, text, baseline));
+                    writes.extend(merged.map(|merged| (key.clone(), merged.to_ron())));
+                }
+                None => {}
+            }
+        }
+        self.keys_written_here.retain(|key| !changes.contains_key(key));
+        changes.extend(writes.clone());
+        pass_to_app(&changes, app);
+        self.entries.extend(changes);
         self.entries.retain(|_, text| !text.is_empty());
+        writes
     }
 
     /// Forgets the run `name`, and returns the write that removes its entry.
@@ -184,9 +237,12 @@ impl LocalStorage {
     }
 
     /// Merges each backup of progress that now parses into that progress, and removes the backup.
-    /// Returns the writes that do so. A tab with an older version of Paxoscope makes such a backup
-    /// when it can't read what this version has saved.
-    pub(crate) fn merge_backups(&mut self) -> Entries {
+    /// Passes the result to `app`, and returns the writes that store it.
+    ///
+    /// A tab with an older version of Paxoscope makes such a backup when it can't read what this
+    /// version has saved. Don't call this while the user may be working in that tab, because its
+    /// next save could overwrite the merged progress. `script/copies.js` makes backups too.
+    pub(crate) fn merge_backups(&mut self, app: &mut App) -> Entries {
         let backups = self.entries.keys().filter(|key| key.starts_with(BACKUP_PREFIX));
         let mut writes = Entries::new();
         // Merge the oldest backup last, so that its answers count as the first tries.
@@ -197,6 +253,7 @@ impl LocalStorage {
                 writes.extend([(key, merged.to_ron()), (backup_key, String::new())]);
             }
         }
+        pass_to_app(&writes, app);
         writes
     }
 
@@ -222,6 +279,10 @@ impl LocalStorage {
             SaveData::Run(..) => compress_run(&data.to_ron()),
             SaveData::LessonProgress(_) => {
                 writes.insert(LATEST_PROGRESS_KEY.to_owned(), key.clone());
+                if !self.unwritten.contains(&key) {
+                    let stored = self.entries.get(&key).cloned();
+                    self.baselines.extend(stored.map(|text| (key.clone(), text)));
+                }
                 data.to_ron()
             }
         };

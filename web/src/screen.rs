@@ -1,4 +1,4 @@
-//! Draws the app as pieces of HTML, which `page.js` puts into the web page.
+//! Draws the app as pieces of HTML, which `script/drawing.js` puts into the web page.
 //!
 //! The *grid* is a rectangle of character cells. In the full [`Layout`], the grid is the whole
 //! screen of the terminal program. In the compact layout, which is for phones, it holds only the
@@ -24,7 +24,7 @@ use crate::event::Layout;
 use crate::html;
 use crate::toolbar;
 
-/// The contents of the web page. The HTML is split into lists of items, so that `page.js` can
+/// The contents of the web page. The HTML is split into lists of items, so that the script can
 /// replace only the items that have changed.
 #[derive(Serialize, Default, Debug)]
 #[serde(rename_all = "camelCase")]
@@ -41,9 +41,11 @@ pub struct Screen {
     /// full layout includes them too, but invisibly. Someone who uses a screen reader on a tablet
     /// needs them there, because they have no keyboard for picking a choice.
     pub text: Vec<String>,
-    /// The index of the item of `text` to scroll to. If it is `None`, `page.js` chooses the scroll
-    /// position.
+    /// The index of the item of `text` to scroll to. If it is `None`, `script/drawing.js` chooses
+    /// the scroll position.
     pub scroll_target: Option<usize>,
+    /// Whether a notice has just appeared at the top of `text`, and must be scrolled into view.
+    pub has_new_notice: bool,
     /// A button for each message that the user can pick, or each node that a prompt offers.
     pub messages: Vec<String>,
     /// The buttons that are always visible.
@@ -90,6 +92,7 @@ pub(crate) fn render(
     app: &mut App,
     layout: Layout,
     has_just_stepped: bool,
+    has_new_notice: bool,
 ) -> (Screen, Vec<ClickTarget>) {
     let ((grid, areas), text_width) = match layout {
         Layout::Full { sandbox_size, slide_size } => {
@@ -144,6 +147,7 @@ pub(crate) fn render(
         areas: areas.collect(),
         text,
         scroll_target,
+        has_new_notice,
         messages,
         toolbar,
         menu,

@@ -46,21 +46,10 @@ impl Speaker {
             self.announcer.skip_steps(app);
         }
         self.unanswered_for = self.unanswered_for.map(|time| time + elapsed);
-        match event {
-            Event::Start(_)
-            | Event::Key(_)
-            | Event::Click(_)
-            | Event::TextFieldChanged(_)
-            | Event::Paste(_)
-            | Event::Navigate(_)
-            | Event::OpenFile { .. }
-            | Event::Home
-            | Event::Share
-            | Event::Notice(_) => self.unanswered_for = Some(Duration::ZERO),
-            Event::Wheel(_) | Event::StoredByOtherTab { .. } | Event::Unwritten { .. } => {
-                self.may_have_news = true
-            }
-            Event::Tick | Event::Resize(_) | Event::TabHidden => {}
+        if event.is_input() {
+            self.unanswered_for = Some(Duration::ZERO);
+        } else if !matches!(event, Event::Tick | Event::Resize(_) | Event::TabHidden) {
+            self.may_have_news = true;
         }
     }
 

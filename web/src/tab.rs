@@ -3,12 +3,13 @@
 //! The tab also keeps the browser's history up to date, and saves the user's
 //! [work](crate::local_storage) in local storage.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::error::Error;
+use std::sync::Arc;
 use std::time::Duration;
 
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::lesson::format::source_for_students;
+use paxoscope::lesson::format::{Lesson, source_for_students};
 use paxoscope::tui::app::{
     App, ClickTarget, ContentLibrary, Effect, EffectOutcome, InputDevice, LaunchSettings, SaveData,
     SaveFileKey, Session,
@@ -79,9 +80,9 @@ pub struct Tab {
     has_just_stepped: bool,
     speaker: Speaker,
     storage: LocalStorage,
-    /// The work whose writes `page.js` has last reported as failed.
-    unwritten: BTreeSet<SaveFileKey>,
     history_entry: HistoryEntry,
+    /// The custom lesson that was open last, and its URL fragment, which is slow to compute.
+    lesson_fragment: Option<(Arc<Lesson>, String)>,
     /// The response to the event that is being handled.
     response: Response,
 }
@@ -95,8 +96,8 @@ impl Default for Tab {
             has_just_stepped: false,
             speaker: Speaker::default(),
             storage: LocalStorage::default(),
-            unwritten: BTreeSet::new(),
             history_entry: HistoryEntry::default(),
+            lesson_fragment: None,
             response: Response::default(),
         }
     }
@@ -105,6 +106,8 @@ impl Default for Tab {
 impl Tab {
     /// Handles `event`, which happened `elapsed` after the previous one.
     pub fn handle(&mut self, elapsed: Duration, event: Event) -> Response {
+        // After an input, a notice is new even if it repeats the previous one.
+        let previous_notice = self.app.notice().filter(|_| !event.is_input()).map(str::to_owned);
         let effects = self.app.tick(elapsed);
         self.perform(effects);
         self.speaker.before_event(&self.app, elapsed, &event);
@@ -128,8 +131,10 @@ impl Tab {
             self.has_just_stepped =
                 self.frame_index() == previous_frame && self.step_number() != previous_step;
         }
+        let has_new_notice =
+            self.app.notice().is_some_and(|notice| Some(notice) != previous_notice.as_deref());
         let (screen, click_targets) =
-            screen::render(&mut self.app, self.layout, self.has_just_stepped);
+            screen::render(&mut self.app, self.layout, self.has_just_stepped, has_new_notice);
         self.click_targets = click_targets;
         Response {
             screen,
@@ -172,20 +177,24 @@ impl Tab {
 
     /// Returns the URL fragment for the address bar. For a custom lesson, the fragment contains the
     /// lesson's [source](source_for_students), so that the URL works in any browser. Returns an
-    /// empty string if that lesson is too long for a link, or if nothing is open.
-    fn address_fragment(&self) -> String {
-        let custom_lessons = self.app.workspace().library().custom_lessons();
-        let link = match self.link_to_open_work() {
-            Some(Link::Lesson { id, page }) => {
-                match custom_lessons.iter().find(|lesson| lesson.id == id) {
-                    Some(lesson) => source_for_students(lesson).ok().map(Link::File),
-                    None => Some(Link::Lesson { id, page }),
-                }
-            }
-            other => other,
+    /// empty string if that lesson can't be put in a link, or if nothing is open.
+    fn address_fragment(&mut self) -> String {
+        let Some(link) = self.link_to_open_work() else {
+            return String::new();
         };
-        let fragment = link.and_then(|link| link.to_fragment_if_fits(MAX_LESSON_LINK_BYTES));
-        fragment.unwrap_or_default()
+        let mut custom_lessons = self.app.workspace().library().custom_lessons().iter();
+        let is_open =
+            |lesson: &&Arc<Lesson>| matches!(&link, Link::Lesson { id, .. } if *id == lesson.id);
+        let Some(lesson) = custom_lessons.find(is_open) else {
+            return link.to_string();
+        };
+        self.lesson_fragment.take_if(|(cached, _)| !Arc::ptr_eq(cached, lesson));
+        let (_, fragment) = self.lesson_fragment.get_or_insert_with(|| {
+            let link = source_for_students(lesson).ok().map(Link::File);
+            let fragment = link.and_then(|link| link.to_fragment_if_fits(MAX_LESSON_LINK_BYTES));
+            (Arc::clone(lesson), fragment.unwrap_or_default())
+        });
+        fragment.clone()
     }
 
     fn push_history_entry(&mut self) -> HistoryUpdate {
@@ -255,11 +264,11 @@ impl Tab {
             Event::Paste(text) => return Ok(self.app.paste(&text)),
             Event::Home => self.go_home(),
             Event::Share => self.share()?,
-            Event::StoredByOtherTab(writes) => self.receive_writes(writes),
+            Event::StoredByOtherTab(changes) => self.receive(changes),
+            Event::MergeBackups => self.merge_backups(),
             Event::Unwritten { keys, reason } => {
-                let files = keys.iter().filter_map(|key| local_storage::parse_storage_key(key));
-                self.unwritten = files.collect();
-                self.app.set_unwritten_files(self.unwritten.clone());
+                self.storage.set_unwritten(keys.into_iter().collect());
+                self.app.set_unwritten_files(self.storage.unwritten_work());
                 self.app.announce_if_save_error_changed(reason);
             }
             Event::Notice(notice) => self.app.notify(notice),
@@ -267,13 +276,12 @@ impl Tab {
         Ok(Vec::new())
     }
 
-    /// Updates the app with the `writes` of other tabs.
-    fn receive_writes(&mut self, mut writes: Entries) {
-        self.storage.record_external_writes(&writes);
-        let merged = self.storage.merge_backups();
-        writes.extend(merged.clone());
-        self.response.writes.extend(merged);
-        local_storage::pass_to_app(&writes, &mut self.app);
+    fn receive(&mut self, changes: Entries) {
+        self.response.writes.extend(self.storage.receive(changes, &mut self.app));
+    }
+
+    fn merge_backups(&mut self) {
+        self.response.writes.extend(self.storage.merge_backups(&mut self.app));
     }
 
     const fn resize(&mut self, layout: Layout) {
@@ -334,8 +342,8 @@ impl Tab {
             self.app.notify(notice);
         }
         self.response.writes.extend(self.storage.save(data));
-        // Assume that this write works, because `page.js` reports a failure at once.
-        self.app.set_unwritten_files(self.unwritten.clone());
+        // Assume that this write works, because `script/storage.js` reports a failure at once.
+        self.app.set_unwritten_files(self.storage.unwritten_work());
     }
 
     fn start(&mut self, startup: Startup) -> EventResult {
@@ -350,7 +358,8 @@ impl Tab {
         app.set_input_device(self.app.input_device());
         app.set_unix_time(self.app.workspace().unix_time());
         self.app = app;
-        self.receive_writes(startup.stored);
+        self.receive(startup.stored);
+        self.merge_backups();
         self.response.writes.extend(self.storage.compress_plain_runs());
         self.navigate(startup.entry)
     }

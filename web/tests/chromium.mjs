@@ -96,3 +96,13 @@ export async function dropLesson(page, text, firstPageText = "Which one is activ
   await page.dispatchEvent("main", "drop", { dataTransfer })
   await waitForText(page, firstPageText, "#description")
 }
+
+// Opens `url` in another tab of the browser profile that `page` belongs to. `prepare` runs in that
+// tab before the page's own script does.
+export async function openBeside(page, url, prepare = () => {}) {
+  const other = await page.context().newPage()
+  other.on("pageerror", error => pageErrors.push(error))
+  await other.addInitScript(prepare)
+  await other.goto(new URL(url, site.url).href)
+  return other
+}

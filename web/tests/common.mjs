@@ -11,12 +11,13 @@ export const PAGE_FILE = join(process.env.PAGE_DIR, "paxoscope.html")
 export const LESSON_FILE = fileURLToPath(new URL("lesson.ron", import.meta.url))
 export const LESSON = readFileSync(LESSON_FILE, "utf8")
 
-// Serves the page, and returns its `url` and a function to `close` the server. The path /other has
-// another page of the same site.
+// Serves the page, and returns its `url` and a function to `close` the server. The site has two
+// more pages: /other does nothing, and /logout clears local storage, as Moodle does.
 export async function servePage() {
   const html = readFileSync(PAGE_FILE)
+  const otherPages = { "/other": "<p>Another page", "/logout": "<script>localStorage.clear()</script>" }
   const server = createServer(({ url }, response) =>
-    response.setHeader("content-type", "text/html").end(url === "/other" ? "<p>Another page" : html))
+    response.setHeader("content-type", "text/html").end(otherPages[url] ?? html))
   await new Promise(resolve => server.listen(0, "127.0.0.1", resolve))
   return { url: `http://127.0.0.1:${server.address().port}/`, close: () => server.close() }
 }

@@ -49,6 +49,25 @@ test("the home screen shows the whole error of a lesson's file", async () => {
   assert.match(await gridText(page), /floor\(n\/2\)/)
 })
 
+test("a phone scrolls to the error of a file, each time that the file is opened", async () => {
+  const page = await open("", PHONE)
+  await press(page, "4", ...Array(18).fill("ArrowDown"))
+  for (let count = 0; count < 2; count++) {
+    await page.locator("#text .selected").scrollIntoViewIfNeeded()
+    await dropLesson(page, LESSON.replace("the last page", "a \\neq b"), "a backslash")
+    await page.evaluate(() => new Promise(resolve => setTimeout(resolve, 100)))
+    const [error, view] = await Promise.all(["#text p:has-text('lesson.ron')", "#text"].map(part => page.locator(part).first().boundingBox()))
+    assert(error.y >= view.y, `the error is ${view.y - error.y} pixels above the view`)
+  }
+})
+
+test("a download has a type to which a phone adds no extension", async () => {
+  const page = await open("#sandbox")
+  await page.evaluate(() => { URL.createObjectURL = blob => { window.blobType = blob.type; return "data:," } })
+  await press(page, "Space", "S", "a", "Enter")
+  assert.equal(await page.evaluate(() => window.blobType), "application/octet-stream")
+})
+
 test("the result of a built-in lesson offers no link, which a student might hand in", async () => {
   const page = await open("#roles")
   assert(await page.isVisible("#share"))
@@ -83,7 +102,7 @@ test("a file in Windows-1252 is refused with advice, and isn't stored", async ()
   for (const text of [ACCENTED_LESSON, RUN]) {
     const page = await openBytes(Buffer.from(text, "latin1"))
     await waitForText(page, "Save the file as UTF-8")
-    assert.equal(await page.evaluate(() => localStorage.length), 0)
+    assert.doesNotMatch(await page.evaluate(() => Object.keys(localStorage).join()), /paxoscope\/1\//)
   }
 })
 

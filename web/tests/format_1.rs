@@ -13,7 +13,7 @@ use paxoscope::lesson::built_in_lessons;
 use paxoscope::tui::app::Session;
 use paxoscope_web::{Event, HistoryEntry, Startup, Tab};
 
-/// What `page.js` puts before each key of local storage.
+/// What `script/storage.js` puts before each key of local storage.
 const STORAGE_PREFIX: &str = "paxoscope/1/";
 
 /// Returns the folder of each release's frozen files.

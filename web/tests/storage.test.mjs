@@ -1,7 +1,8 @@
 // Tests how the page uses local storage, in Chromium. Run it through web/test-browser.sh.
 import assert from "node:assert/strict"
+import { readFileSync } from "node:fs"
 import { test } from "node:test"
-import { DESKTOP, PHONE, TABLET_LANDSCAPE, gridText, open, press, site, tap, waitForText } from "./chromium.mjs"
+import { DESKTOP, PHONE, TABLET_LANDSCAPE, dropLesson, gridText, open, openBeside, press, site, tap, waitForText } from "./chromium.mjs"
 import { dropFile, fullTimedRun, runsIn, testReloads } from "./reloads.mjs"
 
 testReloads("Chromium", async () => {
@@ -32,8 +33,9 @@ test("a failed save is reported until saving works again", async () => {
 
 const storedRuns = async page => runsIn(await page.evaluate(() => ({ ...localStorage })))
 
-// Runs in the browser. Fills local storage completely, as another page of the same site might.
-function fillStorage() {
+// Runs in the browser. Fills local storage, as another page of the same site might. It leaves room
+// for `freeCharacters`.
+function fillStorage(freeCharacters = 0) {
   let filler = ""
   for (let length = 1 << 23; length > 0; length >>= 1) {
     try {
@@ -41,6 +43,7 @@ function fillStorage() {
       filler += "x".repeat(length)
     } catch {}
   }
+  localStorage.setItem("filler", filler.slice(freeCharacters))
 }
 
 test("with full storage, a deleted run stays deleted and makes room for an answer", async () => {
@@ -126,7 +129,7 @@ test("the runs of all tabs share one limit, which leaves room for answers", asyn
   await other.evaluate(() => localStorage.setItem("paxoscope/1/run/large", "deflate,".padEnd(3_000_000, "x")))
   await other.reload()
   await waitForText(other, "Saved runs")
-  await page.waitForFunction(() => localStorage.length === 1)
+  await page.waitForFunction(() => localStorage.getItem("paxoscope/1/run/large"))
   await press(page, "c", "A", "1")
   await waitForText(page, "no room for runs")
   await page.goto(`${site.url}#roles/6`)
@@ -156,3 +159,84 @@ for (const [name, device] of Object.entries({ phone: PHONE, tablet: TABLET_LANDS
     assert.deepEqual(runs.map(([, run]) => run.match(/crash A\d/)[0]), ["crash A1"])
   })
 }
+
+for (const [change, keys] of Object.entries({ replaces: ["2", "z"], deletes: ["5", "Delete", "y"] })) {
+  test(`steps that are not saved are kept if another tab ${change} their run`, async () => {
+    const page = await open("#sandbox", { ...DESKTOP, reducedMotion: "reduce" })
+    await press(page, "c", "A", "0")
+    const other = await openBeside(page, "other")
+    await other.evaluate(() => {
+      const [, run] = Object.entries(localStorage).find(([key]) => key.includes("/run/"))
+      localStorage.setItem("paxoscope/1/run/large", "deflate,".padEnd(3_000_000 - run.length - 20, "x"))
+    })
+    await press(page, ">", ">", ">", "c", "A", "1")
+    await waitForText(page, "not saved")
+    await other.goto(site.url)
+    await waitForText(other, "Saved runs")
+    await press(other, ...keys)
+    await page.waitForTimeout(300)
+    assert.match(await gridText(page), /not saved/)
+    await other.evaluate(() => localStorage.removeItem("paxoscope/1/run/large"))
+    await waitForText(page, "Everything is saved now.")
+    await page.reload()
+    await waitForText(page, "A1 crashes")
+  })
+}
+
+test("an answer that is not saved is kept if another tab saves the lesson", async () => {
+  const page = await open("#roles/6")
+  const other = await openBeside(page, "#roles/2")
+  await waitForText(other, "2 of")
+  await page.evaluate(fillStorage, 40)
+  await press(page, "1")
+  await waitForText(page, "not saved")
+  await press(other, ">")
+  await page.waitForFunction(() => localStorage.getItem("paxoscope/1/progress/roles").includes("page_number: 3"))
+  await page.waitForTimeout(300)
+  assert.match(await gridText(page), /not saved/)
+  await page.evaluate(() => localStorage.removeItem("filler"))
+  await press(page, "End")
+  await page.reload()
+  await waitForText(page, /Page 6, \w+ on the first try/)
+})
+
+test("a run that another tab deletes is marked as not saved until its next change", async () => {
+  const page = await open("#sandbox")
+  await press(page, "c", "A", "0")
+  const other = await openBeside(page, "")
+  await waitForText(other, "Saved runs")
+  await press(other, "5", "Delete", "y")
+  await waitForText(page, "not saved")
+  assert.deepEqual(await storedRuns(page), [])
+  await press(page, "c", "A", "1")
+  assert.doesNotMatch(await gridText(page), /not saved/)
+  await page.reload()
+  await waitForText(page, "A1 crashes")
+})
+
+test("a lesson whose file doesn't fit in the storage is marked as not saved", async () => {
+  const page = await open("")
+  await page.evaluate(fillStorage, 15_000)
+  await dropLesson(page, readFileSync(new URL("../../lessons/slides.ron", import.meta.url), "utf8"), "1 of 39")
+  await press(page, "Space")
+  assert.match(await gridText(page), /not saved/)
+})
+
+test("a backup that an older page makes is merged only when this tab gets the focus", async () => {
+  const [progress, backup] = ["paxoscope/1/progress/roles", "paxoscope/1/unreadable/1/progress/roles"]
+  const page = await open("#roles/6")
+  const older = await openBeside(page, "other")
+  const store = (key, text) => older.evaluate(([key, text]) => localStorage.setItem(key, text), [key, text])
+  const blank = await page.evaluate(key => localStorage.getItem(key), progress)
+  await press(page, "1")
+  await store(backup, await page.evaluate(key => localStorage.getItem(key), progress))
+  // The older page saves twice, and doesn't notice what this tab has done in between.
+  for (let count = 0; count < 2; count++) {
+    await store(progress, blank)
+    await page.waitForTimeout(300)
+  }
+  await page.evaluate(() => dispatchEvent(new Event("focus")))
+  await press(page, "End")
+  assert.match(await gridText(page), /Page 6, \w+ on the first try/)
+  assert.equal(await page.evaluate(key => localStorage.getItem(key), backup), null)
+})

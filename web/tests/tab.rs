@@ -428,7 +428,11 @@ fn progress_that_an_older_tab_has_moved_to_a_backup_comes_back_once() {
                 tab.send(Event::StoredByOtherTab([(key.to_owned(), writes[key].clone())].into()));
             }
         }
-        let mut tab = if order.is_some() { tab } else { tab.reload() };
+        assert_eq!(browser.stored(BACKUP), writes[BACKUP]);
+        match order {
+            Some(_) => tab.send(Event::MergeBackups),
+            None => tab = tab.reload(),
+        }
         tab.press("end");
         for tab in [&tab, &tab.reload()] {
             assert!(tab.text().contains("1 wrong on the first try"), "{order:?} {}", tab.text());
@@ -670,6 +674,34 @@ fn link_and_address_of_a_custom_lesson_hold_nothing_private() {
         let source = String::from_utf8(decompress_to_vec(&deflated).unwrap()).unwrap();
         assert!(source.contains("Week 5") && !source.contains("PRIVATE"), "{source}");
     }
+}
+
+#[test]
+fn lesson_with_a_comment_in_its_markdown_gets_neither_a_link_nor_an_address() {
+    let texts =
+        ["Two leaders compete", "Both leaders have", "A higher ballot is", "Make A1 promise"];
+    for text in texts.into_iter().chain(["Deliver L0's", "A1 has promised"]) {
+        let comment = format!("Look.\n\n        [//]: # (the answer is 3)\n\n        {text}");
+        let mut tab = open_edited_lesson(text, &comment);
+        tab.press("1");
+        tab.send(Event::Share);
+        assert_eq!(tab.response.link, None, "{text}");
+        assert!(tab.response.download.is_none());
+        assert!(tab.text().contains("[//]: # (the answer is 3)"), "{}", tab.text());
+        assert!(tab.addresses().concat().is_empty());
+    }
+    // A choice is shown as it was typed, and a note is left out of the link.
+    open_edited_lesson("Neither.", "[1]: Neither.").share();
+    open_edited_lesson(r#""The end","#, r#""The end", notes: "[//]: # (Bye)","#).share();
+}
+
+#[test]
+fn address_follows_an_edit_of_the_open_lesson() {
+    let mut tab = Browser::with_lesson().open("#fixture");
+    tab.press("1");
+    let text = LESSON.replace("Test lesson", "Edited");
+    tab.send(Event::OpenFile { name: "lesson.ron".to_owned(), text });
+    assert_eq!(tab.entry().fragment.clone(), tab.share());
 }
 
 #[test]

@@ -168,15 +168,22 @@ impl ContentLibrary {
     }
 
     fn insert_custom_lesson(&mut self, mut lesson: Lesson) -> Arc<Lesson> {
-        lesson.id = custom_id(&lesson.id);
+        lesson.id = Self::custom_id(&lesson.id);
         let lesson = Arc::new(lesson);
         self.custom_lessons.insert(0, Arc::clone(&lesson));
         lesson
     }
 
+    /// Returns the id under which the library lists a custom lesson. It differs from the lesson's
+    /// own `id` if a built-in lesson has that one, so that the two don't share their progress.
+    pub fn custom_id(id: &str) -> String {
+        let is_taken = built_in_lessons().iter().any(|built_in| built_in.id == id);
+        if is_taken { format!("{id}-2") } else { id.to_owned() }
+    }
+
     /// Removes the custom lesson `id`. The progress in it is kept, in case it is added again.
     pub fn remove_lesson(&mut self, id: &str) {
-        let id = custom_id(id);
+        let id = Self::custom_id(id);
         self.custom_lessons.retain(|lesson| lesson.id != id);
     }
 
@@ -328,13 +335,6 @@ impl ContentLibrary {
             }
         }
     }
-}
-
-/// Returns the id under which the library lists a custom lesson. It differs from the lesson's own
-/// `id` if a built-in lesson has that one, so that the two don't share their progress.
-fn custom_id(id: &str) -> String {
-    let is_taken = built_in_lessons().iter().any(|built_in| built_in.id == id);
-    if is_taken { format!("{id}-2") } else { id.to_owned() }
 }
 
 /// The title of a run that the user has not named.

@@ -35,13 +35,13 @@ impl App {
         self.workspace.save_status().error()
     }
 
-    /// Returns [`Self::save_error`], unless it concerns only runs and lessons that aren't on
-    /// screen.
+    /// Returns why the run or lesson on screen isn't saved, or `None` if it is. On the home screen,
+    /// returns [`Self::save_error`].
     pub fn save_error_on_screen(&self) -> Option<&str> {
-        let is_unsaved = |file| self.workspace.save_status().is_unsaved(file);
-        let is_affected =
-            self.session().is_none_or(|session| session.file().is_some_and(is_unsaved));
-        self.save_error().filter(|_| is_affected)
+        match self.session() {
+            Some(session) => self.workspace.save_status().error_of(session.file()?),
+            None => self.save_error(),
+        }
     }
 
     /// Returns the home menu, which is on screen while no session is open.

@@ -147,10 +147,16 @@ impl App {
         self.take_effects_to_save_now()
     }
 
-    /// Stops saving to the file `file_stem`. Call this when another window has written to that
-    /// file. If the run is open in this window, its changes are saved to a new file from now on.
-    pub fn stop_saving_to_run_file(&mut self, file_stem: &str) {
-        self.workspace.stop_saving_to_run_file(file_stem);
+    /// Returns an unused file for the run that is saved in `file`. If that run is open, its changes
+    /// are saved to the new file from now on. Call this when another window has written `file`.
+    pub fn give_run_new_file(&mut self, file: &SaveFileKey) -> SaveFileKey {
+        self.workspace.give_run_new_file(file)
+    }
+
+    /// Records whether another window has removed `file`. If it has, the run or lesson is marked as
+    /// not saved until its next change.
+    pub fn set_file_removed(&mut self, file: SaveFileKey, is_removed: bool) {
+        self.workspace.save_status_mut().set_removed(file, is_removed);
     }
 
     /// Tells the user the outcome of an effect. If the outcome requires a decision, such as whether

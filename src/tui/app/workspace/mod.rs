@@ -325,11 +325,12 @@ impl Workspace {
         }
     }
 
-    pub(super) fn stop_saving_to_run_file(&mut self, file_stem: &str) {
-        let file = SaveFileKey::Run(file_stem.to_owned());
-        for session in self.sessions.iter_mut().filter(|session| session.file() == Some(&file)) {
-            session.set_file(self.autosaver.new_run_file());
+    pub(super) fn give_run_new_file(&mut self, old: &SaveFileKey) -> SaveFileKey {
+        let new = self.autosaver.new_run_file();
+        for session in self.sessions.iter_mut().filter(|session| session.file() == Some(old)) {
+            session.set_file(new.clone());
         }
+        new
     }
 
     pub(super) fn mark_unsaved(&mut self) {

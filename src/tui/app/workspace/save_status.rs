@@ -15,6 +15,8 @@ pub(crate) struct SaveStatus {
     /// The files whose latest version may not have been written: those that the front end last
     /// reported as unwritten, and those that the app has saved since that report.
     unwritten: BTreeSet<SaveFileKey>,
+    /// The files that another window has removed since the app last saved them.
+    removed: BTreeSet<SaveFileKey>,
     has_just_warned: bool,
 }
 
@@ -23,18 +25,30 @@ impl SaveStatus {
         self.error.as_deref()
     }
 
-    /// Returns `true` if saving fails, and the latest version of `file` is still to be written.
-    pub(crate) fn is_unsaved(&self, file: &SaveFileKey) -> bool {
-        self.error.is_some() && self.unwritten.contains(file)
+    /// Returns why the latest version of `file` isn't stored, or `None` if it is.
+    pub(crate) fn error_of(&self, file: &SaveFileKey) -> Option<&str> {
+        if self.removed.contains(file) {
+            return Some("it was removed elsewhere, and your next change will save it again");
+        }
+        self.error().filter(|_| self.unwritten.contains(file))
     }
 
     /// Records that the front end has been asked to write `file`.
     pub(crate) fn record_save(&mut self, file: SaveFileKey) {
+        self.removed.remove(&file);
         self.unwritten.insert(file);
     }
 
+    pub(crate) fn set_removed(&mut self, file: SaveFileKey, is_removed: bool) {
+        if is_removed {
+            self.removed.insert(file);
+        } else {
+            self.removed.remove(&file);
+        }
+    }
+
     /// Records that the front end has written everything but `files`. Returns `true` if that
-    /// changes the result of [`Self::is_unsaved`].
+    /// changes the result of [`Self::error_of`].
     pub(crate) fn set_unwritten(&mut self, files: BTreeSet<SaveFileKey>) -> bool {
         let has_changed = self.error.is_some() && self.unwritten != files;
         self.unwritten = files;

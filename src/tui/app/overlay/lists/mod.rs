@@ -98,7 +98,7 @@ pub(crate) fn update_run_statuses(list: &mut Picker, workspace: &Workspace) {
 
 /// Says how long ago `run` was saved, or that saving it has failed.
 fn run_status(run: &SavedRun, workspace: &Workspace) -> String {
-    if workspace.save_status().is_unsaved(&SaveFileKey::Run(run.file_stem.clone())) {
+    if workspace.save_status().error_of(&SaveFileKey::Run(run.file_stem.clone())).is_some() {
         return "not saved".to_owned();
     }
     let age = |saved_at| format_age(workspace.unix_time().saturating_sub(saved_at));

@@ -1,0 +1,120 @@
+// Keeps a copy of each of the app's entries in IndexedDB, and puts the copies back after another
+// page of the same site has cleared local storage. Moodle does that at each login and logout.
+//
+// A *generation* lasts from one clearing of local storage to the next. Local storage holds the id of
+// the current generation, so clearing it starts a new one. Each copy belongs to the generation in
+// which it was made:
+//
+// - The copies of the current generation follow every change to local storage, even a removal.
+// - The copy of an earlier generation is never changed. It is removed once it has been put back.
+
+const GENERATION_KEY = "paxoscope/generation"
+const DATABASE_NAME = "paxoscope"
+const STORE_NAME = "copies"
+// How long the app waits for the copies. If they come later, they are merged with the newer work.
+const MAX_WAIT_FOR_COPIES_MS = 1000
+
+let database
+// The generation for which this tab has last synchronized the copies. It is undefined after a
+// failure, so that the tab tries again.
+let synchronizedGeneration
+let restoring // The promise that `restoreCopies` returns.
+
+// Returns the id of the current generation. If the storage has no room for an id, the tab's own id
+// stands in for it.
+function currentGeneration() {
+  return unlessBlocked(() => {
+    if (!localStorage.getItem(GENERATION_KEY)) localStorage.setItem(GENERATION_KEY, newId())
+    return localStorage.getItem(GENERATION_KEY)
+  }) ?? TAB_ID
+}
+
+// Synchronizes the copies, unless this tab has already done so in the current generation. Returns a
+// promise that resolves to true when they are back, or to false if that fails or takes too long.
+function restoreCopies() {
+  const generation = currentGeneration()
+  if (generation === synchronizedGeneration) return restoring
+  synchronizedGeneration = generation
+  restoring = new Promise(resolve => {
+    setTimeout(resolve, MAX_WAIT_FOR_COPIES_MS, false)
+    synchronizeCopies().then(() => resolve(true), () => {
+      synchronizedGeneration = undefined
+      resolve(false)
+    })
+  })
+  return restoring
+}
+
+// Puts back the copies of earlier generations, and makes those of the current generation equal to
+// local storage. It uses one transaction, so that two tabs can't both put back the same copy.
+async function synchronizeCopies() {
+  database ??= await openDatabase()
+  const store = openStore()
+  const copies = await resultOf(store.getAll())
+  const generation = currentGeneration()
+  const isCurrent = copy => copy.generation === generation
+  // Begin with the latest generation, because the first copy of an entry takes that entry's place.
+  const earlier = copies.filter(copy => !isCurrent(copy)).sort((first, second) => parseInt(second.generation) - parseInt(first.generation))
+  const restored = earlier.filter(putBack)
+  const copiedTexts = new Map(copies.filter(isCurrent).map(({ key, text }) => [key, text]))
+  for (const key of new Set([...storedKeys(), ...copiedTexts.keys()])) {
+    if (storedText(key) !== copiedTexts.get(key)) copyEntry(store, generation, key)
+  }
+  for (const copy of restored) store.delete([copy.generation, copy.key])
+  store.transaction.commit()
+  if (hasStarted && restored.length > 0) catchUp()
+}
+
+// Stores a copy in local storage, unless a newer version of its entry is already there. Returns
+// false if the storage is full or blocked.
+function putBack({ generation, key, text }) {
+  const newerText = storedText(key)
+  if (!newerText) return storeText(key, text)
+  if (newerText === text || !key.startsWith(PROGRESS_PREFIX)) return true
+  // The newer progress may lack this copy's answers. Store the copy as a backup, which the app
+  // merges into that progress. See `merge_backups` in src/local_storage.rs.
+  return storeText(`${BACKUP_PREFIX}${generation}/${key}`, text)
+}
+
+// Updates the copies of the entries with `keys`, which have just been written or removed.
+function updateCopies(keys) {
+  restoreCopies()
+  if (keys.length === 0) return
+  unlessBlocked(() => {
+    const store = openStore()
+    for (const key of keys) copyEntry(store, synchronizedGeneration, key)
+    // Commit now, because the browser aborts an open transaction when the tab is closed.
+    store.transaction.commit()
+  })
+}
+
+function copyEntry(store, generation, key) {
+  const text = storedText(key)
+  if (text) store.put({ generation, key, text })
+  else store.delete([generation, key])
+}
+
+// Starts to keep the copies up to date. That includes the changes of other tabs, because a tab with
+// an older version of Paxoscope makes no copies.
+function keepCopies() {
+  addEventListener("storage", ({ key }) => updateCopies(ownKeys([key])))
+  restoreCopies()
+}
+
+async function openDatabase() {
+  const request = indexedDB.open(DATABASE_NAME)
+  request.onupgradeneeded = () => request.result.createObjectStore(STORE_NAME, { keyPath: ["generation", "key"] })
+  const connection = await resultOf(request)
+  // The browser closes the connection if the user deletes the site's data, for example.
+  connection.onclose = () => { database = synchronizedGeneration = undefined }
+  return connection
+}
+
+const openStore = () => database.transaction(STORE_NAME, "readwrite").objectStore(STORE_NAME)
+
+function resultOf(request) {
+  return new Promise((resolve, reject) => {
+    request.onsuccess = () => resolve(request.result)
+    request.onerror = reject
+  })
+}
