@@ -33,7 +33,7 @@ pub use frames::{
 };
 pub use progress::{
     ExerciseContents, ExerciseOutcome, ExerciseWork, ExercisesByTitle, FirstAnswer, Help,
-    LessonProgress, SavedAttempt,
+    LessonProgress, MatchedProgress, SavedAttempt,
 };
 pub use recording::Recording;
 pub use shown_run::{PlottedRun, ShownRun};

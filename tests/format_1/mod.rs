@@ -85,6 +85,7 @@ fn progress_opens_with_its_place_outcomes_and_steps() {
         }
         let lesson = library.find_lesson(&progress.lesson).unwrap();
         _ = app.open(Session::lesson_with_progress(lesson, &library, Some(&progress)).unwrap());
+        assert!(!app.notice().unwrap_or_default().contains("has changed"), "{name}");
         all_facts.push(format!("# {name}"));
         all_facts.extend(facts::of_open_work(&app));
     }

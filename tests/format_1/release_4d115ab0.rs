@@ -41,6 +41,19 @@ fn progress_opens_with_its_outcomes_and_its_work_that_was_set_aside() {
 }
 
 #[test]
+fn progress_in_an_unchanged_lesson_gets_no_notice_and_names_the_current_versions() {
+    let progress = LessonProgress::parse("progress.ron", &read("progress.ron")).unwrap();
+    let mut tui = Tui::home(vec![progress.clone()]);
+    tui.app.open_file_contents("week6.ron", &read("week6.ron")).unwrap();
+    let lesson = &tui.does_not_show("has changed").frame().lesson;
+    let versions = |progress: LessonProgress| -> Vec<String> {
+        let report = progress.result_report(lesson);
+        report.lines().filter_map(|line| Some(line.rsplit_once(" [v")?.1.to_owned())).collect()
+    };
+    assert_eq!(versions(progress), versions(LessonProgress::default()));
+}
+
+#[test]
 fn run_with_short_p1b_lines_reaches_the_same_state() {
     let mut app = App::default();
     app.open_saved_run("short-p1b", &read("short-p1b.ron"), true).unwrap();

@@ -3,14 +3,18 @@
 //! Work is saved under the exercise's title, along with the exercise's
 //! [contents](ExerciseContents). After an edit, each piece of work is paired with the exercise that
 //! it [fits](super::fit) best. Work that fits none is set aside.
+//!
+//! Finished work counts for the new [version](ExerciseContents::version) of its exercise only if
+//! that version [poses the same problem](Candidate::poses_same_problem). Otherwise the work keeps
+//! its outcome and its version. This must not depend on the student's pick, or a tally would put
+//! the right and the wrong answers in different rows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::{Itertools, chain};
 use serde::{Deserialize, Serialize};
 
-use super::choices::Choices;
-use super::exercise::{ExerciseContents, ExercisesByTitle};
+use super::exercise::{ExerciseContents, ExercisesByTitle, twins};
 use super::fit::{Candidate, best_pairs};
 use super::{FirstAnswer, Help, LessonProgress, SavedAttempt};
 use crate::lesson::format::Lesson;
@@ -27,6 +31,10 @@ pub struct ExerciseWork {
     solution: Option<Vec<String>>,
     attempt: Option<Vec<String>>,
     outdated_attempts: Vec<SavedAttempt>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    earlier_version: Option<String>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_twin: bool,
 }
 
 impl ExerciseWork {
@@ -35,63 +43,98 @@ impl ExerciseWork {
             self.solution.is_some() || self.attempt.is_some() || !self.outdated_attempts.is_empty();
         !has_steps && self.answer.is_none() && self.help.is_none()
     }
+}
 
-    /// Returns this work with its answer graded by the `new` contents, or `None` if the answer
-    /// can't be graded.
-    fn regraded(&self, new: &ExerciseContents) -> Option<Self> {
-        let old = self.contents.as_ref();
-        let Some(answer) = self.answer.as_ref().filter(|_| old != Some(new)) else {
-            return Some(self.clone());
+/// Progress that has been matched to one version of its lesson, and what the student should be told.
+pub struct MatchedProgress {
+    /// The result of [`LessonProgress::matched_to`].
+    pub progress: LessonProgress,
+    /// The titles of the questions whose right choice has changed since the student worked on them.
+    pub questions_with_new_key: Vec<String>,
+    /// The titles of the work that has just been set aside.
+    unpaired_titles: Vec<String>,
+    has_new_exercise: bool,
+}
+
+impl MatchedProgress {
+    /// Matches the `saved` progress to the version of the lesson that has `exercises`.
+    pub fn new(saved: &LessonProgress, exercises: &ExercisesByTitle) -> Self {
+        let (skipped, done): (Vec<_>, Vec<_>) =
+            saved.work_in_each_exercise().into_iter().partition(ExerciseWork::is_empty);
+        let pairs = pair(&done, &saved.set_aside, &skipped, exercises);
+        let paired: BTreeSet<_> = pairs.values().copied().collect();
+        let unpaired = chain(&done, &saved.set_aside).filter(|work| !paired.contains(work));
+        let set_aside: BTreeSet<_> = unpaired.cloned().collect();
+        let is_on_screen =
+            |work: &ExerciseWork| work.title == saved.page && !saved.set_aside.contains(work);
+        let page = pairs.iter().find(|(_, work)| is_on_screen(work)).map(|(title, _)| *title);
+        let just_set_aside = set_aside.difference(&saved.set_aside);
+        let mut matched = Self {
+            questions_with_new_key: Vec::new(),
+            unpaired_titles: just_set_aside.map(|work| work.title.clone()).collect(),
+            has_new_exercise: pairs.len() < exercises.len(),
+            progress: LessonProgress {
+                lesson: saved.lesson.clone(),
+                page: page.unwrap_or(&saved.page).clone(),
+                page_number: saved.page_number,
+                frame: saved.frame,
+                has_reached_end: saved.has_reached_end,
+                exercises: exercises.clone(),
+                set_aside,
+                ..LessonProgress::default()
+            },
         };
-        let answer = Choices::new(old, Some(answer)).regrade(answer, new)?;
-        Some(Self { answer: Some(answer), ..self.clone() })
+        let twins = twins(exercises);
+        for (title, work) in pairs.into_iter().filter(|(_, work)| !work.is_empty()) {
+            matched.add_work(work.clone(), title, twins.contains(title));
+        }
+        matched
+    }
+
+    /// Returns `true` if work has just been set aside, and `lesson` has a new exercise that may have
+    /// taken the place of that work's exercise.
+    pub fn has_work_in_replaced_exercise(&self, lesson: &Lesson) -> bool {
+        let is_hidden = |title: &String| {
+            lesson.pages.iter().any(|page| page.hidden && page.title.as_str() == title)
+        };
+        self.has_new_exercise && !self.unpaired_titles.iter().all(is_hidden)
+    }
+
+    /// Gives `work` to the exercise `title`, and decides which version it counts for.
+    fn add_work(&mut self, mut work: ExerciseWork, title: &str, has_twin: bool) {
+        let new = &self.progress.exercises[title];
+        // Work from version 0.1.0 has only a title, so it is trusted to be for the same problem.
+        let old = work.contents.take().unwrap_or_else(|| new.without_key());
+        if old != *new || work.title != title {
+            let before = Candidate::new(&work.title, &old, work.answer.as_ref());
+            let after = Candidate::new(title, new, None);
+            if new.key().is_some() && !before.choices.has_same_key_in(&after.choices) {
+                self.questions_with_new_key.push(title.to_owned());
+            }
+            let is_same_problem = work.earlier_version.is_none()
+                && before.poses_same_problem(&after, work.has_twin || has_twin);
+            let regrade = |answer| before.choices.regrade(answer, &after.choices);
+            let regraded = work.answer.as_ref().and_then(regrade);
+            // Older progress may have a pick that is no longer offered, and can't be graded again.
+            if is_same_problem && (regraded.is_some() || work.answer.is_none()) {
+                work.answer = regraded;
+            } else {
+                work.earlier_version.get_or_insert(old.version(&work.title, work.has_twin));
+            }
+        }
+        work.earlier_version.take_if(|version| *version == new.version(title, has_twin));
+        self.progress.insert_work(title, work);
     }
 }
 
 impl LessonProgress {
     /// Returns this progress for the version of the lesson that has `exercises`. Each piece of work
-    /// moves to its exercise's current title, and its answer is graded by the current key. Work
-    /// whose exercise is gone or hidden is [set aside](Self::set_aside), and work that was set
-    /// aside earlier returns if its exercise has returned.
+    /// moves to its exercise's current title, and so does the student's place. Work whose exercise
+    /// is gone or hidden is [set aside](Self::set_aside), and work that was set aside earlier
+    /// returns if its exercise has returned.
     #[must_use]
     pub fn matched_to(&self, exercises: &ExercisesByTitle) -> Self {
-        self.match_and_count_new_exercises(exercises).0
-    }
-
-    /// Returns `true` if [matching](Self::matched_to) this progress to `lesson` sets work aside,
-    /// and the lesson has a new exercise that may have taken the place of that work's exercise.
-    pub fn has_work_in_replaced_exercise(&self, lesson: &Lesson) -> bool {
-        let exercises = ExerciseContents::all_in(lesson);
-        let (matched, new_count) = self.match_and_count_new_exercises(&exercises);
-        let is_hidden = |work: &ExerciseWork| {
-            lesson.pages.iter().any(|page| page.hidden && page.title.as_str() == work.title)
-        };
-        new_count > 0 && !matched.set_aside.difference(&self.set_aside).all(is_hidden)
-    }
-
-    fn match_and_count_new_exercises(&self, exercises: &ExercisesByTitle) -> (Self, usize) {
-        let (skipped, done): (Vec<_>, Vec<_>) =
-            self.work_in_each_exercise().into_iter().partition(ExerciseWork::is_empty);
-        let pairs = pair(&done, &self.set_aside, &skipped, exercises);
-        let mut matched = Self {
-            lesson: self.lesson.clone(),
-            page: self.page.clone(),
-            page_number: self.page_number,
-            frame: self.frame,
-            has_reached_end: self.has_reached_end,
-            exercises: exercises.clone(),
-            ..Self::default()
-        };
-        matched.set_aside = chain(&done, &self.set_aside).cloned().collect();
-        let mut new_count = exercises.len();
-        for (title, work) in pairs {
-            if let Some(regraded) = work.regraded(&exercises[title]) {
-                matched.set_aside.remove(work);
-                matched.insert_work(title, regraded);
-                new_count -= 1;
-            }
-        }
-        (matched, new_count)
+        MatchedProgress::new(self, exercises).progress
     }
 
     /// Returns an entry for each exercise, even if the student has skipped it. The empty entries
@@ -107,6 +150,7 @@ impl LessonProgress {
             outdated.keys().copied(),
         )
         .collect();
+        let twins = twins(&self.exercises);
         let work = |title: &String| ExerciseWork {
             title: title.clone(),
             contents: self.exercises.get(title).cloned(),
@@ -121,6 +165,8 @@ impl LessonProgress {
                 .copied()
                 .cloned()
                 .collect(),
+            earlier_version: self.earlier_versions.get(title).cloned(),
+            has_twin: twins.contains(title),
         };
         titles.into_iter().map(work).collect()
     }
@@ -133,6 +179,8 @@ impl LessonProgress {
         for attempt in work.outdated_attempts {
             self.outdated_attempts.insert(SavedAttempt { page: title.to_owned(), ..attempt });
         }
+        let version = work.earlier_version.filter(|_| self.is_finished(title));
+        self.earlier_versions.extend(version.map(|version| (title.to_owned(), version)));
     }
 }
 

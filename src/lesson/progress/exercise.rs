@@ -90,26 +90,35 @@ impl ExerciseContents {
             ExerciseKind::Task { .. } => None,
         }
     }
+
+    /// Returns these contents as older progress would record them, without the right choice.
+    pub(super) fn without_key(&self) -> Self {
+        let mut contents = self.clone();
+        if let ExerciseKind::Question { key, .. } = &mut contents.kind {
+            *key = None;
+        }
+        contents
+    }
+
+    /// Returns the exercise's *version*: six hexadecimal digits that identify it in a result,
+    /// wherever its page has moved.
+    ///
+    /// It is a checksum of the [texts](Self::texts) and the key. It covers the `title` only if the
+    /// exercise has a [twin](twins). Every release must compute the same versions, or a tally of
+    /// results from two releases would have two rows for each exercise.
+    pub(super) fn version(&self, title: &str, has_twin: bool) -> String {
+        let texts = chain!(self.texts(), self.key(), has_twin.then_some(title));
+        let digits = crc32fast::hash(texts.map(without_spaces).join("\n").as_bytes()) & 0xff_ffff;
+        format!("{digits:06x}")
+    }
 }
 
-/// Returns the *version* of each exercise, by title. A version is six hexadecimal digits that
-/// identify the exercise in a result, wherever its page has moved.
-///
-/// It is a checksum of the exercise's [texts](ExerciseContents::texts) and key. It covers the title
-/// only if another exercise has the same texts. Every release must compute the same versions, or a
-/// tally of results from two releases would have two rows for each exercise.
-pub(super) fn versions(exercises: &ExercisesByTitle) -> BTreeMap<&str, String> {
-    let text_of = |contents: &ExerciseContents| contents.texts().map(without_spaces).join("\n");
-    let texts = exercises.values().map(text_of).collect_vec();
-    let copies = texts.iter().counts();
-    let mut versions = BTreeMap::new();
-    for ((title, contents), text) in exercises.iter().zip(&texts) {
-        let extras = chain(contents.key(), (copies[text] > 1).then_some(title.as_str()));
-        let all = chain([text.clone()], extras.map(without_spaces)).join("\n");
-        let digits = crc32fast::hash(all.as_bytes()) & 0xff_ffff;
-        versions.insert(title.as_str(), format!("{digits:06x}"));
-    }
-    versions
+/// Returns the titles of the exercises that have a *twin*, which is another exercise with the same
+/// [texts](ExerciseContents::texts).
+pub(super) fn twins(exercises: &ExercisesByTitle) -> BTreeSet<&String> {
+    let text_of = |title: &&String| exercises[*title].texts().map(without_spaces).join("\n");
+    let groups = exercises.keys().into_group_map_by(text_of).into_values();
+    groups.filter(|titles| titles.len() > 1).flatten().collect()
 }
 
 fn without_spaces(text: &str) -> String {

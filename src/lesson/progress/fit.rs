@@ -45,7 +45,7 @@ pub(super) struct Candidate<'a> {
     question: Phrase<'a>,
     /// The page's own setup, and a task's solution.
     actions: [String; 2],
-    choices: Choices<'a>,
+    pub(super) choices: Choices<'a>,
     title_words: Vocabulary,
     other_words: Vocabulary,
 }
@@ -55,7 +55,7 @@ impl<'a> Candidate<'a> {
     pub(super) fn new(
         title: &'a str,
         contents: &'a ExerciseContents,
-        answer: Option<&'a FirstAnswer>,
+        answer: Option<&FirstAnswer>,
     ) -> Self {
         let (question, solution) = match &contents.kind {
             ExerciseKind::Question { ask, .. } => (Phrase::new(&[&contents.say, ask]), &[][..]),
@@ -67,10 +67,28 @@ impl<'a> Candidate<'a> {
             title: Phrase::new(&[title]),
             question,
             actions: [join(&contents.setup), join(solution)],
-            choices: Choices::new(Some(contents), answer),
+            choices: Choices::new(contents, answer),
             title_words: Vocabulary::new([title]),
             other_words: Vocabulary::new(contents.texts()),
         }
+    }
+
+    /// Returns `true` if the `new` version poses the same problem, apart from typos and from which
+    /// choice is right. The titles are compared only if one of the versions `has_twin`.
+    pub(super) fn poses_same_problem(&self, new: &Candidate<'_>, has_twin: bool) -> bool {
+        use ExerciseKind::{Question, Task};
+        let is_same = |old, new| Phrase::new(&[old]).count_typos(&Phrase::new(&[new])).is_some();
+        let asks_same = match (&self.contents.kind, &new.contents.kind) {
+            (Question { ask, .. }, Question { ask: new_ask, .. }) => is_same(ask, new_ask),
+            (Task { goal, .. }, Task { goal: new_goal, .. }) => goal == new_goal,
+            (Question { .. }, Task { .. }) | (Task { .. }, Question { .. }) => false,
+        };
+        let ([setup, _], [new_setup, _]) = (&self.actions, &new.actions);
+        asks_same
+            && setup == new_setup
+            && is_same(&self.contents.say, &new.contents.say)
+            && self.choices.are_same_in(&new.choices)
+            && (!has_twin || self.title.count_typos(&new.title).is_some())
     }
 
     /// Returns `true` if `fit` is with a reworded exercise, and `other` has more of this one's

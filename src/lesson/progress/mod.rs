@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use super::format::{Lesson, is_valid_lesson_id};
 use crate::engine::syntax::{FileError, FormatVersion, parse_ron, ron_options};
 
-pub use edits::ExerciseWork;
+pub use edits::{ExerciseWork, MatchedProgress};
 pub use exercise::{ExerciseContents, ExercisesByTitle};
 pub use result::ExerciseOutcome;
 
@@ -64,6 +64,10 @@ pub struct LessonProgress {
     /// result, but is kept in case the author undoes the edit.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub set_aside: BTreeSet<ExerciseWork>,
+    /// The version in which an exercise was finished, by page title, if that is not its current
+    /// version.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub earlier_versions: BTreeMap<String, String>,
 }
 
 /// A student's first answer to a question.
@@ -75,7 +79,7 @@ pub enum FirstAnswer {
         /// The text of that choice.
         text: String,
         /// Whether that choice is the right one. [`LessonProgress::matched_to`] updates both fields
-        /// after an edit.
+        /// after a typo or the key has been corrected.
         was_right: bool,
     },
     /// The right answer had already been shown.
@@ -137,6 +141,14 @@ impl LessonProgress {
         has_steps || has_older_work || !self.answers.is_empty() || !self.help.is_empty()
     }
 
+    /// Returns `true` if the student has answered the question or solved the task `title`.
+    fn is_finished(&self, title: &str) -> bool {
+        let solves_it = |attempt: &SavedAttempt| attempt.is_solution && attempt.page == title;
+        self.answers.contains_key(title)
+            || self.solutions.contains_key(title)
+            || self.outdated_attempts.iter().any(solves_it)
+    }
+
     /// Does a three-way merge, for a lesson that is open in two windows. `self` and `other` both
     /// started as `base`. All three must be [matched](Self::matched_to) to the same exercises.
     ///
@@ -154,6 +166,9 @@ impl LessonProgress {
             let most = help.entry(page).or_insert(other_help);
             *most = other_help.max(*most);
         }
+        // If both windows have finished an exercise, its version comes from `other` too.
+        let mut versions = self.earlier_versions.clone();
+        versions.retain(|title, _| base.is_finished(title) || !other.is_finished(title));
         Self {
             format: self.format,
             lesson: self.lesson.clone(),
@@ -174,6 +189,7 @@ impl LessonProgress {
                 other.outdated_attempts,
                 &base.outdated_attempts,
             ),
+            earlier_versions: merge(&other.earlier_versions, &versions, &base.earlier_versions),
             exercises: other.exercises,
             set_aside: merge_sets(&self.set_aside, other.set_aside, &base.set_aside),
         }
@@ -197,8 +213,8 @@ impl LessonProgress {
         later.merged_with(earlier, &Self::default())
     }
 
-    /// Returns the index of the current page in `lesson`. The page is found by its saved title or,
-    /// if an edit has removed that title, by its saved number.
+    /// Returns the index of the current page in `lesson`, to which this progress must be matched.
+    /// The page is found by its title or, if an edit has removed that title, by its saved number.
     pub fn page_index_in(&self, lesson: &Lesson) -> usize {
         let by_number = self.page_number.min(lesson.pages.len()).saturating_sub(1);
         let same_title = (0..lesson.pages.len())

@@ -2,7 +2,7 @@
 
 use strum::VariantArray;
 
-use super::exercise::{ExerciseContents, versions};
+use super::exercise::{ExerciseContents, twins};
 use super::{FirstAnswer, Help, LessonProgress};
 use crate::engine::wording::format_count;
 use crate::lesson::format::{Lesson, Page, escape_markdown, strip_inline_markdown, strip_markdown};
@@ -60,6 +60,8 @@ struct ExerciseResult<'a> {
     outcome: ExerciseOutcome,
     /// The student's first answer, if it was wrong.
     wrong_answer: Option<String>,
+    /// The version in which the student finished the exercise, if that is not the current one.
+    earlier_version: Option<String>,
 }
 
 impl ExerciseResult<'_> {
@@ -106,10 +108,11 @@ impl LessonProgress {
 
     /// Returns "done", "2 unfinished" or, before the student has reached the end, "page 3 of 9".
     pub fn status(&self, lesson: &Lesson) -> String {
+        if !self.has_reached_end {
+            let index = self.matched_to(&ExerciseContents::all_in(lesson)).page_index_in(lesson);
+            return format!("page {} of {}", index + 1, lesson.pages.len());
+        }
         match self.unfinished_count(lesson) {
-            _ if !self.has_reached_end => {
-                format!("page {} of {}", self.page_index_in(lesson) + 1, lesson.pages.len())
-            }
             0 => "done".to_owned(),
             count => format!("{count} unfinished"),
         }
@@ -145,9 +148,8 @@ impl LessonProgress {
     /// Returns the whole result as plain text to hand in. Every line ends with a newline.
     ///
     /// Each exercise has one line, such as `roles/3, skipped: Title [v3f9a07]`, which ends with the
-    /// exercise's version. Students with the same outcome and answer get identical lines. The lines
-    /// never contain `"` or `<`, so `paxoscope tally` and lecturers' scripts can find them in a CSV
-    /// or HTML file.
+    /// version that the student did, or else the current one. The lines never contain `"` or `<`,
+    /// so `paxoscope tally` and lecturers' scripts can find them in a CSV or HTML file.
     pub fn result_report(&self, lesson: &Lesson) -> String {
         let summary = strip_markdown(&self.result_summary(lesson));
         let mut lines: Vec<String> = summary.lines().map(str::to_owned).collect();
@@ -157,11 +159,13 @@ impl LessonProgress {
             totals.push('.');
         }
         let exercises = ExerciseContents::all_in(lesson);
-        let versions = versions(&exercises);
+        let twins = twins(&exercises);
         for result in self.results(lesson) {
             let text = strip_inline_markdown(&result.describe());
             let text = text.replace('"', "'").replace('<', "‹").replace('\n', " ");
-            let version = &versions[result.page.title.as_str()];
+            let title = result.page.title.to_string();
+            let current = || exercises[&title].version(&title, twins.contains(&title));
+            let version = result.earlier_version.unwrap_or_else(current);
             lines.push(format!("{}/{}, {text} [v{version}]", lesson.id, result.number));
         }
         lines.join("\n") + "\n"
@@ -186,7 +190,8 @@ impl LessonProgress {
                 }
                 Some(_) | None => None,
             };
-            ExerciseResult { number, page, outcome, wrong_answer }
+            let earlier_version = progress.earlier_versions.get(page.title.as_str()).cloned();
+            ExerciseResult { number, page, outcome, wrong_answer, earlier_version }
         })
     }
 
@@ -201,11 +206,9 @@ impl LessonProgress {
                 None => ExerciseOutcome::Skipped,
             };
         }
-        let outdated = || self.outdated_attempts.iter().filter(|attempt| attempt.page == title);
-        let is_solved =
-            self.solutions.contains_key(title) || outdated().any(|attempt| attempt.is_solution);
-        let is_tried = self.attempts.contains_key(title) || outdated().next().is_some();
-        match (is_solved, self.help.get(title)) {
+        let is_tried = self.attempts.contains_key(title)
+            || self.outdated_attempts.iter().any(|attempt| attempt.page == title);
+        match (self.is_finished(title), self.help.get(title)) {
             (true, None) => ExerciseOutcome::SolvedAlone,
             (true, Some(Help::Correction)) => ExerciseOutcome::SolvedAfterMistake,
             (true, Some(Help::Hint)) => ExerciseOutcome::SolvedWithHints,

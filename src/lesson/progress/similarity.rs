@@ -3,14 +3,16 @@
 //! A text is split into words once, because it may be compared with hundreds of others.
 
 use std::iter::zip;
+use std::ops::RangeInclusive;
 
 use itertools::{EitherOrBoth, Itertools};
 use unicode_width::UnicodeWidthChar;
 
-const MIN_LETTERS_FOR_TYPO: usize = 4;
+/// The lengths of the words that can have a typo. Comparing longer words would take too long.
+const LETTERS_FOR_TYPO: RangeInclusive<usize> = 4..=40;
 
 /// Returns `text` without the punctuation at its end.
-pub(super) fn without_final_punctuation(text: &str) -> &str {
+fn without_final_punctuation(text: &str) -> &str {
     text.trim_end_matches(['.', '!', '?', ',', ';', ':', '…', '。'])
 }
 
@@ -27,7 +29,7 @@ fn words_in(text: &str) -> impl Iterator<Item = &str> {
 /// Returns `false` if changing one character of `word` is likely to change its meaning, as in "one"
 /// or `p1a`.
 fn can_have_typo(word: &str) -> bool {
-    word.chars().count() >= MIN_LETTERS_FOR_TYPO
+    LETTERS_FOR_TYPO.contains(&word.chars().count())
         && !word.contains(|char: char| char.is_numeric() || is_wide(char))
 }
 
@@ -87,13 +89,6 @@ impl Vocabulary {
         });
         let words = words.map(|word| (crc32fast::hash(word.as_bytes()), word.len()));
         Self(words.sorted_unstable().dedup().collect())
-    }
-
-    /// Leaves out the words that all the `others` have too, unless no word would remain.
-    pub(super) fn without_common_words(self, others: &[Self]) -> Self {
-        let mut words = self.0.clone();
-        words.retain(|word| !others.iter().all(|other| other.0.contains(word)));
-        if words.is_empty() { self } else { Self(words) }
     }
 
     /// Returns the percentage of their words that two vocabularies share. Each word is weighted by

@@ -8,7 +8,7 @@ use crate::engine::protocol::Cluster;
 use crate::engine::syntax::{FileError, Scenario};
 use crate::engine::wording::{format_count, join_with_and};
 use crate::lesson::format::{Lesson, LessonTrack};
-use crate::lesson::{LessonProgress, built_in_lessons};
+use crate::lesson::{ExerciseContents, LessonProgress, built_in_lessons};
 
 /// The id of the built-in slides.
 pub(super) const SLIDES_ID: &str = "slides";
@@ -231,17 +231,11 @@ impl ContentLibrary {
         }
     }
 
-    /// Returns the 1-based page at which `lesson` resumes.
-    ///
-    /// Returns `None` if the lesson was never opened. Also returns `None` if the user stopped on
-    /// the last page, and has either completed the lesson or only clicked through it. A lecture,
-    /// however, resumes even on its last page.
+    /// Returns the 1-based page at which `lesson` resumes, or `None` if it was never opened or
+    /// starts over.
     pub fn resume_page_number(&self, lesson: &Lesson) -> Option<usize> {
-        let progress = self.lesson_progress(lesson)?;
-        let index = progress.page_index_in(lesson);
-        let is_over = lesson.page_after(index + 1).is_none()
-            && (progress.is_done(lesson) || progress.is_only_clicked_through(lesson));
-        (lesson.track == Some(LessonTrack::Lecture) || !is_over).then_some(index + 1)
+        let progress = self.lesson_progress(lesson)?.matched_to(&ExerciseContents::all_in(lesson));
+        (!starts_over(lesson, &progress)).then(|| progress.page_index_in(lesson) + 1)
     }
 
     /// Returns the lesson or lecture that the user had open last. The built-in slides don't count,
@@ -335,6 +329,15 @@ impl ContentLibrary {
             }
         }
     }
+}
+
+/// Returns `true` if `lesson` opens at its start, although it has `progress`, which must be matched
+/// to it. That is so if the user stopped on the last page, and has either completed the lesson or
+/// only clicked through it. A lecture, however, resumes even on its last page.
+pub(super) fn starts_over(lesson: &Lesson, progress: &LessonProgress) -> bool {
+    lesson.track != Some(LessonTrack::Lecture)
+        && lesson.page_after(progress.page_index_in(lesson) + 1).is_none()
+        && (progress.is_done(lesson) || progress.is_only_clicked_through(lesson))
 }
 
 /// The title of a run that the user has not named.

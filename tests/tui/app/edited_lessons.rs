@@ -18,7 +18,7 @@ const WEEK_5: &str = r#"Lesson(format: 1, id: "week5", title: "Week 5", setup: [
 ])"#;
 
 /// Pairs of a text in [`WEEK_5`] and its replacement.
-type Edits<'a> = &'a [(&'a str, &'a str)];
+pub(super) type Edits<'a> = &'a [(&'a str, &'a str)];
 
 const FIX_TITLES: Edits<'_> = &[("promisses", "promises"), ("Ellect", "Elect")];
 const OTHER_QUESTION: Edits<'_> = &[("of three", "of seven"), ("Two", "Four"), ("Three", "Seven")];
@@ -33,7 +33,7 @@ const WRONG: &str = "wrong on the first try";
 const SOLVED: &str = "solved without help";
 const SKIPPED: &str = "skipped";
 
-fn edited(source: &str, edits: Edits<'_>) -> Arc<Lesson> {
+pub(super) fn edited(source: &str, edits: Edits<'_>) -> Arc<Lesson> {
     let text = edits.iter().fold(source.to_owned(), |text, (old, new)| {
         assert!(text.contains(old), "no {old} in {text}");
         text.replace(old, new)
@@ -45,7 +45,7 @@ fn week_5(edits: Edits<'_>) -> Arc<Lesson> {
     edited(WEEK_5, edits)
 }
 
-fn open(lesson: &Arc<Lesson>, progress: &LessonProgress) -> Tui {
+pub(super) fn open(lesson: &Arc<Lesson>, progress: &LessonProgress) -> Tui {
     let library = ContentLibrary::default();
     Tui::of(Session::lesson_with_progress(lesson, &library, Some(progress)).unwrap())
 }
@@ -123,7 +123,7 @@ fn edit_can_be_undone_in_several_steps() {
 }
 
 /// Returns a lesson of yes-or-no questions, each given as its title, other fields and `ask`.
-fn quiz(questions: &[(&str, &str, &str)]) -> Arc<Lesson> {
+pub(super) fn quiz(questions: &[(&str, &str, &str)]) -> Arc<Lesson> {
     let page = |(title, fields, ask): &(&str, &str, &str)| {
         format!(
             r#"Page(title: "{title}", {fields} kind: Question(ask: "{ask}", position: 1,
@@ -237,7 +237,7 @@ fn answered_quorum(choice: usize) -> LessonProgress {
 }
 
 /// Returns `progress` without the fields that the release 4d115ab0 didn't save.
-fn without_keys(progress: &LessonProgress) -> LessonProgress {
+pub(super) fn without_keys(progress: &LessonProgress) -> LessonProgress {
     let text = progress.to_ron();
     let is_new = |line: &&str| ["key:", "start:"].iter().any(|name| line.trim().starts_with(name));
     LessonProgress::parse("older", &text.lines().filter(|line| !is_new(line)).join("\n")).unwrap()
@@ -259,10 +259,10 @@ fn answer_follows_one_change_and_is_set_aside_after_two() {
         (vec![shorter_key, shorter_pick, &[("Nobody", "0")]], [RIGHT, WRONG]),
         (vec![SWAP_KEY], [WRONG, RIGHT]),
         (vec![SWAP_KEY, FIX_CHOICE, typos], [WRONG, RIGHT]),
-        (vec![SWAP_KEY, shorter_key], [WRONG, RIGHT]),
-        // The student's choice is gone, and the new key may be that choice in other words.
-        (vec![SWAP_KEY, shorter_pick], [WRONG, SKIPPED]),
-        (vec![SWAP_KEY, &[("acceptrs", "or more"), ("acceptors\"", "or so\"")]], [SKIPPED; 2]),
+        // The choices have changed too, so the answers count for the earlier version.
+        (vec![SWAP_KEY, shorter_key], [RIGHT, WRONG]),
+        (vec![SWAP_KEY, shorter_pick], [RIGHT, WRONG]),
+        (vec![SWAP_KEY, &[("acceptrs", "or more"), ("acceptors\"", "or so\"")]], [RIGHT, WRONG]),
         (vec![SWAP_KEY, RETITLE, FIVE_ACCEPTORS], [SKIPPED; 2]),
         (vec![SWAP_KEY, RETITLE, EARLIER_ACTION], [SKIPPED; 2]),
         (vec![SWAP_KEY, REWORD], [SKIPPED; 2]),
@@ -306,15 +306,7 @@ fn older_answer_whose_typo_the_older_release_has_seen_corrected_gets_no_false_gr
     older.exercises =
         without_keys(&open(&edited(QUORUM, FIX_CHOICE), &older).saved_progress()).exercises;
     assert_eq!(outcomes(&older, &edited(QUORUM, FIX_CHOICE)), [RIGHT]);
-    assert_eq!(outcomes(&older, &edited(QUORUM, &[SWAP_KEY, FIX_CHOICE].concat())), [SKIPPED]);
-}
-
-#[test]
-fn word_that_all_choices_share_does_not_suggest_a_new_key() {
-    let lesson = |edits: Edits<'_>| edited(QUORUM, &[FIX_CHOICE, edits].concat());
-    let reworded = lesson(&[("Two acceptors", "A majority"), ("Three acceptors", "All acceptors")]);
-    let answered = Tui::lesson(&lesson(&[])).press("> 1").saved_progress();
-    assert_eq!(outcomes(&answered, &reworded), [RIGHT]);
+    assert_eq!(outcomes(&older, &edited(QUORUM, &[SWAP_KEY, FIX_CHOICE].concat())), [WRONG]);
 }
 
 #[test]
@@ -333,11 +325,12 @@ fn key_that_moves_while_the_choices_are_reworded_gives_no_false_grade() {
     ] {
         for keys in ["> 1", "> 2"] {
             let mut saved = Tui::lesson(&lesson(versions[0])).press(keys).saved_progress();
+            let report = saved.result_report(&lesson(versions[0]));
             for &version in versions {
                 saved = open(&lesson(version), &saved).saved_progress();
             }
             let last = lesson(versions[versions.len() - 1]);
-            assert_eq!(outcomes(&saved, &last), [SKIPPED], "{versions:?} {keys}");
+            assert_eq!(saved.result_report(&last), report, "{versions:?} {keys}");
         }
     }
 }

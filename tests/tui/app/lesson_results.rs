@@ -272,15 +272,15 @@ fn quiz_with_key(right: &str, wrong: &str) -> Arc<Lesson> {
 }
 
 #[test]
-fn answer_is_graded_by_the_lesson_as_it_is_now() {
+fn answer_is_graded_again_only_if_the_choices_are_the_same() {
     for (answer, (right, wrong), outcome) in [
         // The author corrects the answer key.
         ("Two.", ("Two.", "Three."), "right on the first try: Q"),
         ("Three.", ("Two.", "Three."), "wrong on the first try: Q (answered: Three.)"),
         ("Two.", ("Two", "Three"), "right on the first try: Q"),
         ("Three.", ("Two", "Three"), "wrong on the first try: Q (answered: Three)"),
-        ("Three.", ("Three!", "Three."), "wrong on the first try: Q (answered: Three.)"),
-        // A choice is reworded.
+        // A choice is reworded or replaced.
+        ("Three.", ("Three!", "Three."), "right on the first try: Q"),
         ("Three.", ("3.", "Two."), "right on the first try: Q"),
         ("Two.", ("Three.", "2."), "wrong on the first try: Q (answered: Two.)"),
     ] {

@@ -34,4 +34,5 @@ mod suggested_steps;
 mod tasks;
 mod textbook_notation;
 pub(super) mod timed_mode;
+mod versions_after_edits;
 mod what_if;

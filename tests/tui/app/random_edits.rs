@@ -268,3 +268,61 @@ fn one_edit_changes_a_grade_only_with_the_key_and_can_be_undone() {
         changes,
     );
 }
+
+/// Returns the outcome, the wrong answer and the version on each page that is shown, by id.
+fn lines(pages: &[Draft], progress: &LessonProgress) -> BTreeMap<u64, [String; 3]> {
+    let report = progress.result_report(&versions(pages)[0]);
+    let parts = report.lines().filter_map(|line| {
+        let (line, version) = line.split_once(", ")?.1.rsplit_once(" [v")?;
+        let answer = line.split_once("(answered: ").map_or("", |(_, answer)| answer);
+        Some([line.split_once(':')?.0, answer, version].map(str::to_owned))
+    });
+    pages.iter().filter(|page| !page.is_hidden).map(|page| page.id).zip_eq(parts).collect()
+}
+
+/// Returns `progress` with another pick in each of the questions that it has answered.
+fn with_other_picks(pages: &[Draft], mut progress: LessonProgress) -> LessonProgress {
+    for page in pages {
+        if let Some(FirstAnswer::Picked { text, was_right }) = progress.answers.get_mut(&page.title)
+        {
+            *was_right = !*was_right;
+            text.clone_from(&page.choices[usize::from(!*was_right)]);
+        }
+    }
+    progress
+}
+
+#[test]
+fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick() {
+    let mut earlier_versions = 0;
+    for seed in seeds(full_case_count(150)) {
+        let mut rng = Rng::new(seed);
+        let mut pages = random_lesson(&mut rng);
+        let first = random_work(&pages, &mut rng);
+        let mut students = [with_other_picks(&pages, first.clone()), first];
+        for _ in 0..10 {
+            let old_lines = lines(&pages, &students[0]);
+            let (edit, edited_page) = edit_at_random(&mut pages, &mut rng);
+            students = students.map(|progress| opened(&versions(&pages)[0], &progress));
+            let [new_lines, other_picks] = students.each_ref().map(|work| lines(&pages, work));
+            let skipped = lines(&pages, &LessonProgress::default());
+            for (id, new @ [outcome, _, version]) in &new_lines {
+                assert_eq!(*version, other_picks[id][2], "seed {seed}: {edit:?}");
+                let is_current = *version == skipped[id][2];
+                earlier_versions += usize::from(!is_current);
+                let old = old_lines.get(id).filter(|[outcome, ..]| outcome != "skipped");
+                // A page that is not edited gets a new version if it gains or loses a twin.
+                let may_move = *id != edited_page
+                    || matches!(edit, Edit::Typos | Edit::Copy | Edit::HideOrShow)
+                    || edit == Edit::MoveKey && [RIGHT, WRONG].contains(&outcome.as_str());
+                let is_expected = match old {
+                    _ if outcome == "skipped" => is_current,
+                    Some(old) => new == old || may_move && is_current,
+                    None => true,
+                };
+                assert!(is_expected, "seed {seed}: {edit:?} turned {old:?} into {new:?}");
+            }
+        }
+    }
+    assert_default_seeds_cover(earlier_versions > 100, earlier_versions);
+}

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use super::cycle::CycleDirection;
 use super::input::{AppCommand, InputError, Move};
-use super::library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveFileKey};
+use super::library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveFileKey, starts_over};
 use crate::engine::protocol::{Cluster, ProtocolOptions};
 use crate::engine::sim::{Action, ActionKind, Envelope, Setup, SetupError};
 use crate::engine::syntax::{FieldError, FileError, Scenario, has_ron_extension};
@@ -187,7 +187,7 @@ impl Session {
     ) -> Result<Self, FileError> {
         let mut session =
             Self::lesson_with_progress(lesson, library, library.lesson_progress(lesson))?;
-        if library.resume_page_number(lesson).is_none() {
+        if session.guide().is_some_and(|guide| starts_over(lesson, &guide.progress())) {
             session.seek(0);
         }
         Ok(session)

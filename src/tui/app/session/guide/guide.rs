@@ -14,7 +14,10 @@ use super::student_work::StudentWork;
 use super::task::OpenTask;
 use crate::engine::sim::Action;
 use crate::lesson::format::Lesson;
-use crate::lesson::{FrameKind, Help, LessonFrame, LessonProgress, PlottedRun, ShownRun};
+use crate::lesson::{
+    ExerciseContents, FrameKind, Help, LessonFrame, LessonProgress, MatchedProgress, PlottedRun,
+    ShownRun,
+};
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Menu, Move};
 use crate::tui::scene::{SceneInput, ScreenKind};
@@ -548,9 +551,11 @@ impl Guide {
 
     /// Resumes from `progress`. Steps that an edit to the lesson has invalidated are set aside.
     pub(crate) fn restore(&mut self, progress: &LessonProgress) {
-        self.work.restore(progress);
+        let lesson = &self.frame().lesson;
+        let matched = MatchedProgress::new(progress, &ExerciseContents::all_in(lesson));
+        let page = matched.progress.page_index_in(lesson) + 1;
+        self.work.restore(matched);
         self.has_reached_end |= progress.has_reached_end;
-        let page = progress.page_index_in(&self.frame().lesson) + 1;
         let frames = self.work.page_frame_range(self.first_frame_of_page(page).unwrap_or(0));
         let index = frames.start + progress.frame.min(frames.len() - 1);
         self.go_to_frame(self.work.frame_without_spoiler(index));

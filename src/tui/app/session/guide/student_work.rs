@@ -16,7 +16,7 @@ use crate::engine::timeline::RunTree;
 use crate::engine::wording::join_with_and;
 use crate::lesson::{
     ExerciseContents, ExerciseWork, ExercisesByTitle, FirstAnswer, Help, LessonFrame,
-    LessonProgress, QuizChoice, SavedAttempt, frames_for_student_solution,
+    LessonProgress, MatchedProgress, QuizChoice, SavedAttempt, frames_for_student_solution,
 };
 
 /// The student's answers, attempts and solutions. Frames are identified by index.
@@ -39,8 +39,11 @@ pub(super) struct StudentWork {
     newly_outdated_pages: BTreeSet<String>,
     /// Whether opening the lesson has set aside work because its exercise was replaced.
     needs_new_answers: bool,
+    /// The titles of the questions whose right choice had changed when the lesson was opened.
+    questions_with_new_key: Vec<String>,
     exercises: ExercisesByTitle,
     set_aside: BTreeSet<ExerciseWork>,
+    earlier_versions: BTreeMap<String, String>,
 }
 
 impl StudentWork {
@@ -56,9 +59,9 @@ impl StudentWork {
 
     /// Returns a notice if [`Self::restore`] has found that an edit affects the student's work.
     pub(super) fn edit_notice(&self) -> Option<String> {
-        let titles = self.newly_outdated_pages.iter().map(|title| format!("\"{title}\""));
-        let outdated_steps = (titles.len() > 0).then(|| {
-            let titles = join_with_and(titles);
+        let new_keys = quoted_list(&self.questions_with_new_key)
+            .map(|titles| format!("Look again at the right answer to {titles}."));
+        let outdated_steps = quoted_list(&self.newly_outdated_pages).map(|titles| {
             format!(
                 "Your steps on {titles} no longer work, but they are kept in case the edit is \
                  undone."
@@ -66,7 +69,7 @@ impl StudentWork {
         });
         let new_answers =
             self.needs_new_answers.then(|| "Some exercises need a new answer.".to_owned());
-        let effects = chain(outdated_steps, new_answers).join(" ");
+        let effects = chain!(new_keys, outdated_steps, new_answers).join(" ");
         (!effects.is_empty()).then(|| format!("The lesson has changed. {effects}"))
     }
 
@@ -74,13 +77,15 @@ impl StudentWork {
         *self = Self::new(std::mem::take(&mut self.frames));
     }
 
-    /// Replaces the student's work with the work in `saved`, which may come from another version of
-    /// the lesson. Work that was outdated earlier is tried again, but never overwrites newer work.
-    pub(super) fn restore(&mut self, saved: &LessonProgress) {
+    /// Replaces the student's work with the work in `matched`. Work that was outdated earlier is
+    /// tried again, but never overwrites newer work.
+    pub(super) fn restore(&mut self, matched: MatchedProgress) {
         self.clear();
-        self.needs_new_answers = saved.has_work_in_replaced_exercise(&self.frames[0].lesson);
-        let saved = saved.matched_to(&self.exercises);
+        self.needs_new_answers = matched.has_work_in_replaced_exercise(&self.frames[0].lesson);
+        self.questions_with_new_key = matched.questions_with_new_key;
+        let saved = matched.progress;
         self.set_aside = saved.set_aside;
+        self.earlier_versions = saved.earlier_versions;
         self.answers.clone_from(&saved.answers);
         self.help.clone_from(&saved.help);
         let mut budget = FileBudget::default();
@@ -178,6 +183,7 @@ impl StudentWork {
             outdated_attempts: self.outdated_attempts.clone(),
             exercises: self.exercises.clone(),
             set_aside: self.set_aside.clone(),
+            earlier_versions: self.earlier_versions.clone(),
             ..LessonProgress::default()
         }
     }
@@ -294,4 +300,10 @@ impl StudentWork {
         self.frames.partition_point(|frame| frame.page < page)
             ..self.frames.partition_point(|frame| frame.page <= page)
     }
+}
+
+/// Returns a list such as `"Quorums" and "Votes"`, or `None` if there are no `titles`.
+fn quoted_list<'a>(titles: impl IntoIterator<Item = &'a String>) -> Option<String> {
+    let quoted = titles.into_iter().map(|title| format!("\"{title}\"")).collect_vec();
+    (!quoted.is_empty()).then(|| join_with_and(quoted))
 }
