@@ -8,6 +8,7 @@ use paxoscope::lesson::parse_and_validate;
 
 use super::{IMPOSSIBLE_TASK, LESSON_TEMPLATE, lesson_source, main_actions_of};
 use crate::common::guide::{code_blocks, example_lesson_pages, example_lesson_with};
+use crate::common::screen::Tui;
 
 /// Returns the guide's example lesson, with the guide's example pages appended.
 fn lesson_from_guide() -> String {
@@ -418,5 +419,17 @@ fn blank_choice_is_reported_at_its_position() {
         ));
         let error = assert_error_at(&text, text.find("\" \"").unwrap());
         assert!(error.contains("this choice is blank"), "{error}");
+    }
+}
+
+#[test]
+fn choice_that_looks_like_an_earlier_one_is_reported_but_the_lesson_opens() {
+    for (first, second) in [(r#"^"Two""#, r#""One""#), (r#""One""#, r#"^" **One**""#)] {
+        let question = format!(
+            r#"kind: Question(ask: "How many of three?", right: (text: "Two", why: "Yes."),
+                wrong: [(text: {first}, why: "No."), (text: {second}, why: "No.")])"#
+        );
+        assert_advice_at_caret(&question, "another choice has the same text");
+        Tui::pages(&format!(r#"Page(title: "T", {})"#, question.replace('^', ""))).shows("[3]");
     }
 }
