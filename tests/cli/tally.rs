@@ -286,6 +286,24 @@ fn name_in_another_encoding_does_not_keep_the_class_from_being_counted() {
 }
 
 #[test]
+fn answer_has_one_row_whatever_its_encoding() {
+    let line = |answer: &[u8]| {
+        [b"a/1, wrong on the first try: Who? (answered: ", answer, b") [v427352]\n"].concat()
+    };
+    let email_headers = b"Content-Type: text/plain; charset=gb2312\n\n".as_slice();
+    for (answer, name, contents) in [
+        ("L’élu", "windows-1252.txt", line(b"L\x92\xe9lu")),
+        ("多数派", "gb2312.eml", [email_headers, &line(b"\xb6\xe0\xca\xfd\xc5\xc9")].concat()),
+    ] {
+        let dir = tempdir().unwrap();
+        write(dir.path(), "utf-8.txt", line(answer.as_bytes()));
+        write(dir.path(), name, contents);
+        let output = paxoscope(dir.path(), &["tally", "."]);
+        assert!(output.out.contains(&format!(" 2  {answer}\n")), "{output:?}");
+    }
+}
+
+#[test]
 fn archive_or_spreadsheet_gets_advice_that_applies_to_it() {
     let output = tally(b"PK\x03\x04\x14\0\0\0\x08\0\xa7\x8b");
     assert!(output.err.contains("unpack it, or save it as CSV or text"), "{output:?}");
@@ -293,7 +311,7 @@ fn archive_or_spreadsheet_gets_advice_that_applies_to_it() {
 
 #[test]
 fn saved_email_counts_each_of_its_results_once() {
-    let result = result(3, "H");
+    let [result, other_answer] = [3, 4].map(|choice| result(choice, "H"));
     let part = |headers: &str, text: &str| {
         // Encode every byte, so that nothing is counted unless it has been decoded.
         let encoded = text.bytes().map(|byte| format!("={byte:02X}=\r\n")).join("");
@@ -314,6 +332,12 @@ fn saved_email_counts_each_of_its_results_once() {
     let (text_file, other_file) = (attach("text/plain"), attach("application/octet-stream"));
     let both = multipart("alternative", &[&plain, &html]);
     let forwarded = format!("Content-Type: message/rfc822\r\n\r\nSubject: Homework\r\n{both}");
+    let as_file = part("application/octet-stream; name=ann.EML", &format!("Subject: Hi\r\n{both}"));
+    let tally_of_email = |body: &str| {
+        let dir = tempdir().unwrap();
+        write(dir.path(), "ann.EML", format!("Subject: Homework\r\n{body}"));
+        paxoscope(dir.path(), &["tally", "."])
+    };
     for (body, count) in [
         (plain.clone(), 1),
         (html.clone(), 1),
@@ -323,11 +347,15 @@ fn saved_email_counts_each_of_its_results_once() {
         (multipart("mixed", &[&greeting, &other_file]), 1),
         (multipart("mixed", &[&both, &text_file]), 1),
         (multipart("mixed", &[&greeting, &forwarded, &forwarded]), 2),
+        (multipart("mixed", &[&greeting, &as_file]), 1),
     ] {
-        let dir = tempdir().unwrap();
-        write(dir.path(), "ann.EML", format!("Subject: Homework\r\n{body}"));
-        assert_eq!(paxoscope(dir.path(), &["tally", "."]), tally(result.repeat(count)), "{body}");
+        assert_eq!(tally_of_email(&body), tally(result.repeat(count)), "{body}");
     }
+    let other_file = part("text/plain\r\nContent-Disposition: attachment", &other_answer);
+    assert_eq!(
+        tally_of_email(&multipart("mixed", &[&plain, &other_file])),
+        tally(result + &other_answer)
+    );
 }
 
 /// Returns the result of a student who picks "Yes" in each question. A question is given as its

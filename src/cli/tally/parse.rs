@@ -35,6 +35,13 @@ pub(super) struct ResultLine {
     pub(super) is_last_of_result: bool,
 }
 
+impl ResultLine {
+    /// Returns the parts of the line that say how the student did, and on which page.
+    pub(super) fn outcome_and_answer(&self) -> (&Head, Option<&str>) {
+        (&self.head, self.wrong_answer.as_deref())
+    }
+}
+
 /// The part of a [`ResultLine`] before the page's title.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Head {

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use mail_parser::{Message, MessageParser, PartType};
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders, PartType};
 
 use super::parse::{ResultLine, result_lines};
 use crate::cli::file_io::{display_path, lowercase_extension, read_bytes};
@@ -16,8 +17,8 @@ use crate::engine::syntax::FileError;
 /// Fails if the file can't be read, is too large, or is not text.
 pub(super) fn read_submission(path: &Path) -> Result<Vec<ResultLine>, FileError> {
     let bytes = read_bytes(path)?;
-    if lowercase_extension(path).is_some_and(|extension| extension == "eml") {
-        return Ok(lines_in_email(MessageParser::default().parse(&bytes).unwrap_or_default()));
+    if is_name_of_email(path) {
+        return Ok(lines_in_email(parse_email(&bytes)));
     }
     if bytes.contains(&0) && str::from_utf8(&bytes).is_err() {
         let message = "this is not a text file; unpack it, or save it as CSV or text";
@@ -26,10 +27,25 @@ pub(super) fn read_submission(path: &Path) -> Result<Vec<ResultLine>, FileError>
     Ok(lines_in(&bytes))
 }
 
-/// Finds the lines in `bytes`. Their encoding needn't be UTF-8, because a line is counted by its
-/// ASCII parts.
+/// Finds the lines in `bytes`, which may be in any common encoding.
 fn lines_in(bytes: &[u8]) -> Vec<ResultLine> {
-    result_lines(&String::from_utf8_lossy(bytes))
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(bytes, true);
+    let (text, ..) = detector.guess(None, Utf8Detection::Allow).decode(bytes);
+    result_lines(&text)
+}
+
+fn is_name_of_email(name: &Path) -> bool {
+    lowercase_extension(name).is_some_and(|extension| extension == "eml")
+}
+
+fn parse_email(bytes: &[u8]) -> Message<'_> {
+    MessageParser::default().parse(bytes).unwrap_or_default()
+}
+
+/// Returns `true` if `part` is an email, according to its type or its name.
+fn is_email(part: &MessagePart<'_>) -> bool {
+    part.is_message() || part.attachment_name().is_some_and(|name| is_name_of_email(name.as_ref()))
 }
 
 /// Returns the lines in the body and the attachments of `email`, and in any attached emails. An
@@ -40,7 +56,7 @@ fn lines_in_email(email: Message<'_>) -> Vec<ResultLine> {
     let mut emails = vec![email];
     while let Some(email) = emails.pop() {
         let lines_in_part = |index: &u32| {
-            let part = email.part(*index).filter(|part| !part.is_message());
+            let part = email.part(*index).filter(|part| !is_email(part));
             part.map_or_else(Vec::new, |part| lines_in(part.contents()))
         };
         // An email usually has its body twice, as plain text and as HTML.
@@ -48,14 +64,17 @@ fn lines_in_email(email: Message<'_>) -> Vec<ResultLine> {
             .into_iter()
             .map(|parts| parts.iter().flat_map(lines_in_part).collect::<Vec<_>>());
         let body = bodies.find(|lines| !lines.is_empty()).unwrap_or_default();
-        let in_body: BTreeSet<_> = body.iter().map(|line| &line.head).collect();
-        let is_new = |file: &Vec<ResultLine>| file.iter().any(|line| !in_body.contains(&line.head));
+        let in_body: BTreeSet<_> = body.iter().map(ResultLine::outcome_and_answer).collect();
+        let is_new = |file: &Vec<ResultLine>| {
+            file.iter().any(|line| !in_body.contains(&line.outcome_and_answer()))
+        };
         lines.extend(email.attachments.iter().map(lines_in_part).filter(is_new).flatten());
         lines.extend(body);
-        for part in email.parts {
-            if let PartType::Message(attached) = part.body {
-                emails.push(attached);
-            }
+        for part in email.parts.into_iter().filter(is_email) {
+            emails.push(match part.body {
+                PartType::Message(attached) => attached,
+                _ => parse_email(part.contents()).into_owned(),
+            });
         }
     }
     lines
