@@ -899,7 +899,7 @@ fn advice_on_a_phone_names_a_button_instead_of_a_key() {
         ("esc", "step"),
         ("t", "autoplay"),
         ("p", "elect"),
-        ("D", "stop retrying"),
+        ("D", "no retry"),
         ("! enter", "break"),
         ("! enter B", "last step"),
         ("o right", "apply"),

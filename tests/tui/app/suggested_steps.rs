@@ -277,7 +277,7 @@ fn duel_lasts_until_the_user_ends_it() {
         tui.press(keys).repeat("space", presses).press("f D");
         tui.shows("D to stop retrying");
         let commands = tui.world().context().commands.len();
-        tui.repeat(">", 24).shows("[D] stop retrying");
+        tui.repeat(">", 24).shows("[D] no retry").shows("[f] faults");
         assert!(longest_log(&tui) < commands, "{keys}, {presses}");
         tui.press("D");
         tui.press_until(">", 20, |tui| longest_log(tui) >= commands);

@@ -333,7 +333,7 @@ fn rival_commands_are_refused_until_timed_mode_is_off() {
 fn duel_key_ends_the_duel_of_leaders_that_retry_at_once() {
     let mut tui = sandbox();
     select_next_back_off(select_next_back_off(tui.press("t")));
-    tui.press(">").shows("[D] stop retrying").press("D").shows("no longer retry at once");
+    tui.press(">").shows("[D] no retry").press("D").shows("no longer retry at once");
     assert_eq!(clock(&tui).settings().back_off, BackOff::default());
 }
 

@@ -101,7 +101,7 @@ fn navigation_hints(play: &FreePlay) -> Vec<KeyHint> {
 fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
     let mut hints = Vec::new();
     if is_duel_on(play.run()) {
-        hints.push(KeyHint::labeled(AppCommand::ToggleDuel, "stop retrying"));
+        hints.push(KeyHint::labeled(AppCommand::ToggleDuel, "no retry"));
     }
     if play.is_timed() {
         hints.push(KeyHint::labeled(AppCommand::Timed, "untimed"));
