@@ -114,3 +114,10 @@ fn rival_commands_and_a_new_duel_are_refused_after_a_reconfiguration() {
     }
     tui.apply("option on_preempted rescout").press("D").shows("no longer retry at once");
 }
+
+#[test]
+fn fault_menu_says_that_rival_commands_use_a_new_slot() {
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("f").press_until("down", 30, |tui| tui.text().contains("want different commands"));
+    tui.shows("in a new slot");
+}

@@ -90,7 +90,7 @@ const fn explanation_of(command: &AppCommand) -> &'static str {
             "Preempted leaders retry at once, so they keep preempting each other."
         }
         AppCommand::StartRivalCommands => {
-            "Two leaders want different commands in one slot, and one takes over."
+            "Two leaders want different commands in a new slot, and one takes over."
         }
         AppCommand::Open(Menu::Bugs) => {
             "Turns off one rule of Paxos, so that you can see what it is for."
