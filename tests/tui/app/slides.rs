@@ -10,7 +10,7 @@ use paxoscope::tui::app::Effect;
 use super::timed_mode::play_for_seconds;
 use crate::common::screen::{Tui, lesson};
 
-use crate::tui::fixtures::{DrawnScreen, without_whitespace};
+use crate::tui::fixtures::{DrawnScreen, page, without_whitespace};
 
 /// A slide, a process, and the contents of its box in the original deck. Slides 27 and 35 are left
 /// out: the original only adds "Or..." to the previous picture, while ours show the other outcome.
@@ -373,4 +373,9 @@ fn failure_is_not_hidden_by_the_blank_screen() {
     assert!(tui.press(".").app.is_screen_blanked());
     _ = tui.app.handle_outcome(paxoscope::tui::app::EffectOutcome::Failed("No file.".to_owned()));
     tui.shows("No file.");
+}
+
+#[test]
+fn slide_23_says_how_its_command_came_to_be_chosen() {
+    page("slides", 23).press("space").shows("resent").shows("chosen in ballot 0.1");
 }
