@@ -32,8 +32,8 @@ pub use frames::{
     lesson_frames, sample_for_layout,
 };
 pub use progress::{
-    ExerciseContents, ExerciseOutcome, ExerciseWork, ExercisesByTitle, FirstAnswer, Help,
-    LessonProgress, MatchedProgress, SavedAttempt,
+    EarlierVersion, ExerciseContents, ExerciseOutcome, ExerciseWork, ExercisesByTitle, FirstAnswer,
+    Help, LessonProgress, MatchedProgress, SavedAttempt,
 };
 pub use recording::Recording;
 pub use shown_run::{PlottedRun, ShownRun};

@@ -32,9 +32,18 @@ pub struct ExerciseWork {
     attempt: Option<Vec<String>>,
     outdated_attempts: Vec<SavedAttempt>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    earlier_version: Option<String>,
+    earlier_version: Option<EarlierVersion>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_twin: bool,
+}
+
+/// The version of an exercise in which the student finished it.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct EarlierVersion {
+    pub(super) digits: String,
+    /// The digits don't cover the [start](ExerciseContents::start), so it is recorded too.
+    start: Option<u32>,
 }
 
 impl ExerciseWork {
@@ -45,7 +54,7 @@ impl ExerciseWork {
     }
 }
 
-/// Progress that has been matched to one version of its lesson, and what the student should be told.
+/// Progress that has been matched to one version of its lesson, and what to tell the student.
 pub struct MatchedProgress {
     /// The result of [`LessonProgress::matched_to`].
     pub progress: LessonProgress,
@@ -91,8 +100,8 @@ impl MatchedProgress {
         matched
     }
 
-    /// Returns `true` if work has just been set aside, and `lesson` has a new exercise that may have
-    /// taken the place of that work's exercise.
+    /// Returns `true` if work has just been set aside, and `lesson` has a new exercise that may
+    /// have taken the place of that work's exercise.
     pub fn has_work_in_replaced_exercise(&self, lesson: &Lesson) -> bool {
         let is_hidden = |title: &String| {
             lesson.pages.iter().any(|page| page.hidden && page.title.as_str() == title)
@@ -119,10 +128,14 @@ impl MatchedProgress {
             if is_same_problem && (regraded.is_some() || work.answer.is_none()) {
                 work.answer = regraded;
             } else {
-                work.earlier_version.get_or_insert(old.version(&work.title, work.has_twin));
+                let digits = old.version(&work.title, work.has_twin);
+                work.earlier_version.get_or_insert(EarlierVersion { digits, start: old.start });
             }
         }
-        work.earlier_version.take_if(|version| *version == new.version(title, has_twin));
+        // The work counts for the current version again if the edit has been undone.
+        work.earlier_version.take_if(|EarlierVersion { digits, start }| {
+            *digits == new.version(title, has_twin) && *start == new.start
+        });
         self.progress.insert_work(title, work);
     }
 }

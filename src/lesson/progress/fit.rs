@@ -86,6 +86,7 @@ impl<'a> Candidate<'a> {
         let ([setup, _], [new_setup, _]) = (&self.actions, &new.actions);
         asks_same
             && setup == new_setup
+            && self.contents.start.is_none_or(|start| Some(start) == new.contents.start)
             && is_same(&self.contents.say, &new.contents.say)
             && self.choices.are_same_in(&new.choices)
             && (!has_twin || self.title.count_typos(&new.title).is_some())

@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use super::format::{Lesson, is_valid_lesson_id};
 use crate::engine::syntax::{FileError, FormatVersion, parse_ron, ron_options};
 
-pub use edits::{ExerciseWork, MatchedProgress};
+pub use edits::{EarlierVersion, ExerciseWork, MatchedProgress};
 pub use exercise::{ExerciseContents, ExercisesByTitle};
 pub use result::ExerciseOutcome;
 
@@ -67,7 +67,7 @@ pub struct LessonProgress {
     /// The version in which an exercise was finished, by page title, if that is not its current
     /// version.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub earlier_versions: BTreeMap<String, String>,
+    pub earlier_versions: BTreeMap<String, EarlierVersion>,
 }
 
 /// A student's first answer to a question.
@@ -166,7 +166,7 @@ impl LessonProgress {
             let most = help.entry(page).or_insert(other_help);
             *most = other_help.max(*most);
         }
-        // If both windows have finished an exercise, its version comes from `other` too.
+        // If both windows have finished an exercise, the version in `other` counts.
         let mut versions = self.earlier_versions.clone();
         versions.retain(|title, _| base.is_finished(title) || !other.is_finished(title));
         Self {

@@ -190,7 +190,8 @@ impl LessonProgress {
                 }
                 Some(_) | None => None,
             };
-            let earlier_version = progress.earlier_versions.get(page.title.as_str()).cloned();
+            let earlier_version =
+                progress.earlier_versions.get(page.title.as_str()).map(|old| old.digits.clone());
             ExerciseResult { number, page, outcome, wrong_answer, earlier_version }
         })
     }

@@ -247,8 +247,8 @@ pub(super) fn draw_text_and_choices(
     text_and_choices_height(text, area.width) <= area.height
 }
 
-/// Shortens the `rows` of a question, which don't fit in `area`. The text before the question is cut
-/// first, because the choices make no sense without the question.
+/// Shortens the `rows` of a question, which don't fit in `area`. The text before the question is
+/// cut first, because the choices make no sense without the question.
 fn with_text_cut_before_ask(
     mut rows: Vec<Line<'static>>,
     text: &TextPanel,

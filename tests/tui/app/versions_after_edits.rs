@@ -1,5 +1,5 @@
 //! After an edit, a line of a result names the version that the student did, and the student is
-//! told if the right answer has changed. `edited_lessons.rs` checks which exercise the work follows.
+//! told if the right answer has changed. `edited_lessons.rs` checks the pairing of the exercises.
 
 use std::sync::Arc;
 
@@ -105,11 +105,15 @@ fn other_edits_leave_each_line_as_it_was_until_they_are_undone() {
 }
 
 #[test]
-fn key_that_moves_after_a_rewording_is_announced_but_regrades_nothing() {
+fn key_that_moves_after_another_edit_is_announced_but_regrades_nothing() {
     let before = work(&lesson(&[]), STUDENTS[0]);
-    let reworded = opened(&lesson(&[REWORD]), &before, false);
-    let last = lesson(&[REWORD, MOVE_KEY]);
-    assert_eq!(lines(&opened(&last, &reworded, true), &last), lines(&before, &lesson(&[])));
+    let other_cluster: Edits<'_> = &[(r#""W","#, r#""W", cluster: (leaders: 3),"#)];
+    for edits in [REWORD, other_cluster, &[other_cluster, FIX_TYPOS].concat()] {
+        let saved = opened(&lesson(&[edits]), &before, false);
+        let last = lesson(&[edits, MOVE_KEY]);
+        assert_eq!(lines(&opened(&last, &saved, true), &last), lines(&before, &lesson(&[])));
+        assert!(opened(&lesson(&[]), &saved, false).earlier_versions.is_empty());
+    }
 }
 
 #[test]

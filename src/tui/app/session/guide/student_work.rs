@@ -15,8 +15,9 @@ use crate::engine::sim::FileBudget;
 use crate::engine::timeline::RunTree;
 use crate::engine::wording::join_with_and;
 use crate::lesson::{
-    ExerciseContents, ExerciseWork, ExercisesByTitle, FirstAnswer, Help, LessonFrame,
-    LessonProgress, MatchedProgress, QuizChoice, SavedAttempt, frames_for_student_solution,
+    EarlierVersion, ExerciseContents, ExerciseWork, ExercisesByTitle, FirstAnswer, Help,
+    LessonFrame, LessonProgress, MatchedProgress, QuizChoice, SavedAttempt,
+    frames_for_student_solution,
 };
 
 /// The student's answers, attempts and solutions. Frames are identified by index.
@@ -43,7 +44,7 @@ pub(super) struct StudentWork {
     questions_with_new_key: Vec<String>,
     exercises: ExercisesByTitle,
     set_aside: BTreeSet<ExerciseWork>,
-    earlier_versions: BTreeMap<String, String>,
+    earlier_versions: BTreeMap<String, EarlierVersion>,
 }
 
 impl StudentWork {
