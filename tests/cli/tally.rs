@@ -279,10 +279,13 @@ fn unreadable_subfolder_is_reported_with_its_cause() {
 
 #[test]
 fn name_in_another_encoding_does_not_keep_the_class_from_being_counted() {
-    let line = b"a/1, wrong on the\xa0first try: Title (answered: A2)";
-    let rows = [b"Jos\xe9,\"".as_slice(), line, b"\"\r\nAnn,\"", line, b"\"\r\n"];
-    let output = tally(rows.concat());
-    assert!(output.out.contains(" 2  A2\n") && output.code == Some(0), "{output:?}");
+    // A no-break space, in Windows-1252 and in UTF-8.
+    for space in [b"\xa0".as_slice(), b"\xc2\xa0"] {
+        let line = &[b"a/1, wrong on the", space, b"first try: Title (answered: A2)"].concat();
+        let rows = [b"Jos\xe9,\"".as_slice(), line, b"\"\r\nAnn,\"", line, b"\"\r\n"];
+        let output = tally(rows.concat());
+        assert!(output.out.contains(" 2  A2\n") && output.code == Some(0), "{output:?}");
+    }
 }
 
 #[test]
@@ -311,7 +314,7 @@ fn archive_or_spreadsheet_gets_advice_that_applies_to_it() {
 
 #[test]
 fn saved_email_counts_each_of_its_results_once() {
-    let [result, other_answer] = [3, 4].map(|choice| result(choice, "H"));
+    let [result, other_answer] = [2, 3].map(|choice| result(choice, "H"));
     let part = |headers: &str, text: &str| {
         // Encode every byte, so that nothing is counted unless it has been decoded.
         let encoded = text.bytes().map(|byte| format!("={byte:02X}=\r\n")).join("");
@@ -351,6 +354,9 @@ fn saved_email_counts_each_of_its_results_once() {
     ] {
         assert_eq!(tally_of_email(&body), tally(result.repeat(count)), "{body}");
     }
+    let autocorrected = part("text/plain; charset=utf-8", &result.replace('\'', "’"));
+    let output = tally_of_email(&multipart("mixed", &[&autocorrected, &text_file]));
+    assert!(output.out.contains('’') && output.out.contains("Counted 1 result"), "{output:?}");
     let other_file = part("text/plain\r\nContent-Disposition: attachment", &other_answer);
     assert_eq!(
         tally_of_email(&multipart("mixed", &[&plain, &other_file])),

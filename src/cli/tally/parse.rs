@@ -36,9 +36,11 @@ pub(super) struct ResultLine {
 }
 
 impl ResultLine {
-    /// Returns the parts of the line that say how the student did, and on which page.
-    pub(super) fn outcome_and_answer(&self) -> (&Head, Option<&str>) {
-        (&self.head, self.wrong_answer.as_deref())
+    /// Returns the parts of the line that say how the student did, and on which page. The answer
+    /// has only its letters and digits, because an email program may change its punctuation.
+    pub(super) fn outcome_and_answer(&self) -> (&Head, String) {
+        let answer = self.wrong_answer.as_deref().unwrap_or_default();
+        (&self.head, answer.replace(|char: char| !char.is_alphanumeric(), ""))
     }
 }
 
@@ -128,10 +130,10 @@ fn parse_head(text: &str) -> Option<(Head, &str)> {
     })
 }
 
-/// Removes `words` from the start of `text`, however they are spaced there. A no-break space that
-/// wasn't in UTF-8 has become a replacement character.
+/// Removes `words` from the start of `text`, however they are spaced there. Any character outside
+/// ASCII counts as a space, because it may be a no-break space in a file that mixes encodings.
 fn strip_words<'a>(text: &'a str, words: &str) -> Option<&'a str> {
-    let is_space = |char: char| char.is_whitespace() || char == char::REPLACEMENT_CHARACTER;
+    let is_space = |char: char| char.is_whitespace() || !char.is_ascii();
     words
         .split(' ')
         .try_fold(text, |rest, word| rest.trim_start_matches(is_space).strip_prefix(word))
