@@ -20,8 +20,8 @@ let database
 let synchronizedGeneration
 let restoring // The promise that `restoreCopies` returns.
 
-// Returns the id of the current generation. If the storage has no room for an id, the tab's own id
-// stands in for it.
+// Returns the id of the current generation. If the storage has no room for an id, returns the tab's
+// own id. Copies with that id later count as an earlier generation, so they are never lost.
 function currentGeneration() {
   return unlessBlocked(() => {
     if (!localStorage.getItem(GENERATION_KEY)) localStorage.setItem(GENERATION_KEY, newId())
@@ -30,7 +30,7 @@ function currentGeneration() {
 }
 
 // Synchronizes the copies, unless this tab has already done so in the current generation. Returns a
-// promise that resolves to true when they are back, or to false if that fails or takes too long.
+// promise that resolves to true once that is done, or to false if it fails or takes too long.
 function restoreCopies() {
   const generation = currentGeneration()
   if (generation === synchronizedGeneration) return restoring
@@ -53,7 +53,7 @@ async function synchronizeCopies() {
   const copies = await resultOf(store.getAll())
   const generation = currentGeneration()
   const isCurrent = copy => copy.generation === generation
-  // Begin with the latest generation, because the first copy of an entry takes that entry's place.
+  // Begin with the latest generation, so that an entry with several copies gets the newest one.
   const earlier = copies.filter(copy => !isCurrent(copy)).sort((first, second) => parseInt(second.generation) - parseInt(first.generation))
   const restored = earlier.filter(putBack)
   const copiedTexts = new Map(copies.filter(isCurrent).map(({ key, text }) => [key, text]))

@@ -12,8 +12,8 @@ const DOUBLE_TAP = { milliseconds: 500, pixels: 30 }
 
 let wheelDistance = 0
 let mouseDown // The latest mousedown event.
-// The latest tap or click that counted: its event, its control, `neighbors`, `hadResult` and
-// `closedMenu`.
+// The latest tap or click that counted: its event, its control, the `neighbors` of that control,
+// whether the screen `hadResult`, and whether the tap `closedMenu`.
 let lastTap
 
 // Returns the first clickable area of the grid within `tolerance` pixels of the pointer.

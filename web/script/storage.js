@@ -54,16 +54,22 @@ function passOnChanges(keys) {
 }
 
 // Brings the app and the copies up to date with the whole storage, and has the app merge any backups.
-function catchUp() {
+async function catchUp() {
+  // Pass on the existing entries at once, or the next key could overwrite them. A missing entry has
+  // to wait, because its copy may be about to come back.
+  updateCopies(passOnChanges(storedKeys()))
+  await restoreCopies()
   updateCopies(passOnChanges())
   send("mergeBackups")
 }
 
+// Passes on another tab's change. As in `catchUp`, a removal waits for the copies.
 async function onStorage({ key }) {
-  const areCopiesBack = await restoreCopies()
-  // The key is null if the storage has been cleared.
-  if (key === null && !areCopiesBack) passOnChanges()
-  else passOnChanges(ownKeys([key]))
+  const keys = ownKeys([key])
+  passOnChanges(keys.filter(storedText))
+  const hasReadCopies = await restoreCopies()
+  // The key is null if the storage has been cleared. Without the copies, everything is then gone.
+  passOnChanges(key === null && !hasReadCopies ? undefined : keys)
 }
 
 function onHide() {

@@ -63,10 +63,19 @@ pub enum Event {
     Notice(String),
 }
 
+/// What an [`Event`] means to the user.
+#[derive(PartialEq, Eq)]
+pub(crate) enum EventKind {
+    /// The user has done something, and expects a response.
+    Input,
+    /// The screen may change, but the user expects no response.
+    Change,
+    /// The event itself brings nothing new.
+    Routine,
+}
+
 impl Event {
-    /// Returns `true` if the event comes from something that the user has done and expects a
-    /// response to.
-    pub(crate) const fn is_input(&self) -> bool {
+    pub(crate) const fn kind(&self) -> EventKind {
         match self {
             Self::Start(_)
             | Self::Key(_)
@@ -77,14 +86,12 @@ impl Event {
             | Self::OpenFile { .. }
             | Self::Home
             | Self::Share
-            | Self::Notice(_) => true,
-            Self::Tick
-            | Self::Resize(_)
-            | Self::Wheel(_)
-            | Self::TabHidden
+            | Self::Notice(_) => EventKind::Input,
+            Self::Wheel(_)
             | Self::StoredByOtherTab(_)
             | Self::MergeBackups
-            | Self::Unwritten { .. } => false,
+            | Self::Unwritten { .. } => EventKind::Change,
+            Self::Tick | Self::Resize(_) | Self::TabHidden => EventKind::Routine,
         }
     }
 }

@@ -1,8 +1,9 @@
 //! Keeps the user's *work*, which is their runs and their progress in lessons, in the browser's
 //! local storage. All tabs share that storage.
 //!
-//! Only `script/storage.js` can change the storage, so the methods here return *writes*, which are
-//! entries for that script to store. Writing an empty string removes the entry.
+//! This crate can't change the storage, so the methods here return *writes*, which are entries for
+//! `script/storage.js` to store. Writing an empty string removes the entry. `script/copies.js`
+//! keeps a copy of each entry, in case the site clears the storage.
 //!
 //! A browser stores about five million characters, and the text of a long run can take a million.
 //! Runs are therefore [compressed](crate::deflate), although an entry may also hold a run's plain
@@ -56,6 +57,15 @@ pub(crate) fn parse_storage_key(key: &str) -> Option<SaveFileKey> {
     Some(SaveFileKey::LessonProgress(id.to_owned()))
 }
 
+/// Returns the work that can't be reopened without the entry `key`. The progress in a custom lesson
+/// needs both its own entry and the lesson's.
+fn work_that_needs(key: &str) -> Option<SaveFileKey> {
+    match key.strip_prefix(LESSON_PREFIX) {
+        Some(id) => Some(SaveFileKey::LessonProgress(ContentLibrary::custom_id(id))),
+        None => parse_storage_key(key),
+    }
+}
+
 /// Reads only as much of the run in `entry` as the list of saved runs needs.
 fn run_for_listing(name: &str, entry: &str) -> SavedRun {
     let beginning = entry
@@ -96,7 +106,7 @@ fn pass_to_app(entries: &Entries, app: &mut App) {
     // The library assumes that the last lesson progress it is given is the most recent, but
     // `entries` is not ordered by time. So after all entries, pass it the `latest` entry again.
     for (key, text) in entries.iter().chain(latest) {
-        if let Some(work) = parse_storage_key(key) {
+        if let Some(work) = work_that_needs(key) {
             app.set_file_removed(work, text.is_empty());
         }
         match (parse_storage_key(key), key.strip_prefix(LESSON_PREFIX)) {
@@ -132,8 +142,8 @@ fn merged_progress(own: &str, other: &str, baseline: Option<String>) -> Option<L
 /// This tab's copy of the runs and the lesson progress in local storage.
 ///
 /// If another tab writes a run that is open in this tab, this tab saves its further changes under a
-/// new name. If another tab saves progress in a lesson, that progress replaces this tab's. Work that
-/// this tab has failed to write is kept in both cases.
+/// new name. If another tab saves progress in a lesson, that progress replaces this tab's. However,
+/// if this tab has failed to write its own progress, the two are merged.
 #[derive(Default)]
 pub(crate) struct LocalStorage {
     entries: Entries,
@@ -176,17 +186,13 @@ impl LocalStorage {
         self.unwritten = keys;
     }
 
-    /// Returns the work that a reload would lose, because its entry or its lesson's is unwritten.
+    /// Returns the work that a reload would lose, because it needs an unwritten entry.
     pub(crate) fn unwritten_work(&self) -> BTreeSet<SaveFileKey> {
-        let work_of = |key: &String| match key.strip_prefix(LESSON_PREFIX) {
-            Some(id) => Some(SaveFileKey::LessonProgress(ContentLibrary::custom_id(id))),
-            None => parse_storage_key(key),
-        };
-        self.unwritten.iter().filter_map(work_of).collect()
+        self.unwritten.iter().filter_map(|key| work_that_needs(key)).collect()
     }
 
-    /// Records the `changes` that other tabs have made, and passes them to `app`. Returns the writes
-    /// that keep this tab's unwritten work, whose place those changes have taken.
+    /// Records the `changes` that other tabs have made, and passes them to `app`. If this tab
+    /// has failed to write one of the changed entries, returns a write that keeps its work.
     pub(crate) fn receive(&mut self, mut changes: Entries, app: &mut App) -> Entries {
         let mut writes = Entries::new();
         for (key, text) in &changes {

@@ -9,7 +9,7 @@ use paxoscope::tui::app::App;
 use paxoscope::tui::widgets::screens::description::Announcer;
 use serde::Serialize;
 
-use crate::event::Event;
+use crate::event::{Event, EventKind};
 
 /// The maximum time for which an answer is delayed while the model checker is searching. The delay
 /// lets the answer begin with the verdict, such as "Mistake."
@@ -46,10 +46,10 @@ impl Speaker {
             self.announcer.skip_steps(app);
         }
         self.unanswered_for = self.unanswered_for.map(|time| time + elapsed);
-        if event.is_input() {
-            self.unanswered_for = Some(Duration::ZERO);
-        } else if !matches!(event, Event::Tick | Event::Resize(_) | Event::TabHidden) {
-            self.may_have_news = true;
+        match event.kind() {
+            EventKind::Input => self.unanswered_for = Some(Duration::ZERO),
+            EventKind::Change => self.may_have_news = true,
+            EventKind::Routine => {}
         }
     }
 

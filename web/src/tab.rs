@@ -16,7 +16,7 @@ use paxoscope::tui::app::{
 };
 use serde::Serialize;
 
-use crate::event::{Event, Layout, Startup};
+use crate::event::{Event, EventKind, Layout, Startup};
 use crate::history::{HistoryEntry, HistoryUpdate};
 use crate::link::{Link, MAX_LESSON_LINK_BYTES, MAX_RUN_LINK_BYTES};
 use crate::local_storage::{self, Entries, LocalStorage};
@@ -107,7 +107,8 @@ impl Tab {
     /// Handles `event`, which happened `elapsed` after the previous one.
     pub fn handle(&mut self, elapsed: Duration, event: Event) -> Response {
         // After an input, a notice is new even if it repeats the previous one.
-        let previous_notice = self.app.notice().filter(|_| !event.is_input()).map(str::to_owned);
+        let previous_notice =
+            self.app.notice().filter(|_| event.kind() != EventKind::Input).map(str::to_owned);
         let effects = self.app.tick(elapsed);
         self.perform(effects);
         self.speaker.before_event(&self.app, elapsed, &event);
@@ -342,8 +343,26 @@ impl Tab {
             self.app.notify(notice);
         }
         self.response.writes.extend(self.storage.save(data));
+        self.store_open_lesson_if_removed();
         // Assume that this write works, because `script/storage.js` reports a failure at once.
         self.app.set_unwritten_files(self.storage.unwritten_work());
+    }
+
+    /// Stores the open lesson again if another tab has removed it, so that a reload can open it.
+    fn store_open_lesson_if_removed(&mut self) {
+        let (session, library) = (self.app.session(), self.app.workspace().library());
+        let open = session.and_then(Session::frame).map(|frame| &frame.lesson);
+        if let Some(lesson) = open.filter(|lesson| library.find_lesson(&lesson.id).is_none()) {
+            let lesson = Lesson::clone(lesson);
+            self.store_if_lesson(lesson.source());
+            self.app.library_mut().add_or_replace_lesson_by_id(lesson);
+        }
+    }
+
+    fn store_if_lesson(&mut self, text: &str) {
+        if let Some(key) = local_storage::lesson_source_key(text) {
+            self.response.writes.insert(key, text.to_owned());
+        }
     }
 
     fn start(&mut self, startup: Startup) -> EventResult {
@@ -426,9 +445,7 @@ impl Tab {
     /// list of lessons from now on. If the file has an error, nothing changes.
     fn open_file(&mut self, name: &str, text: &str) -> EventResult {
         let effects = self.app.open_file_contents(name, text)?;
-        if let Some(key) = local_storage::lesson_source_key(text) {
-            self.response.writes.insert(key, text.to_owned());
-        }
+        self.store_if_lesson(text);
         Ok(effects)
     }
 

@@ -226,3 +226,14 @@ test("an open tab copies what an older page answers or erases", async () => {
     assert.deepEqual(await answeredPages(page), expected)
   }
 })
+
+test("a tab that is waiting for the copies doesn't overwrite another tab's answer", async () => {
+  const blank = await open("")
+  await blank.close()
+  const [first, second] = [await visit(blank, "#roles/6", BROKEN_DATABASES.hangs), await visit(blank, "#roles/8", BROKEN_DATABASES.hangs)]
+  await logOut(blank)
+  await press(first, "1")
+  await second.waitForFunction(key => localStorage.getItem(key)?.includes("Picked"), PROGRESS)
+  await press(second, "1")
+  assert.deepEqual(await answeredPages(blank), [6, 8])
+})

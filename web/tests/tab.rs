@@ -753,6 +753,19 @@ fn tab_lists_the_lessons_that_other_tabs_have_added_edited_or_removed() {
 }
 
 #[test]
+fn open_lesson_that_another_tab_removes_is_not_saved_until_its_next_change() {
+    let browser = Browser::with_lesson();
+    let mut tab = browser.open("#fixture");
+    browser.storage.borrow_mut().remove("lesson/fixture");
+    tab.send(Event::StoredByOtherTab([("lesson/fixture".to_owned(), String::new())].into()));
+    assert!(tab.grid().contains("not saved"), "{}", tab.grid());
+    tab.press("1");
+    assert!(!tab.grid().contains("not saved"), "{}", tab.grid());
+    assert!(tab.reload().text().contains("Who is active?"));
+    assert_eq!(tab.entry().fragment.clone(), tab.share());
+}
+
+#[test]
 fn lesson_is_not_marked_as_unsaved_because_of_a_run() {
     let mut tab = Browser::default().open("#roles/6");
     let reason = Some("there is no room".to_owned());
