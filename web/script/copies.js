@@ -5,8 +5,11 @@
 // the current generation, so clearing it starts a new one. Each copy belongs to the generation in
 // which it was made:
 //
-// - The copies of the current generation follow every change to local storage, even a removal.
+// - The copies of the current generation follow the writes to local storage, and the removals.
 // - The copy of an earlier generation is never changed. It is removed once it has been put back.
+//
+// An entry that is merely missing doesn't count as removed, because a tab may be about to put it
+// back.
 
 const GENERATION_KEY = "paxoscope/generation"
 const DATABASE_NAME = "paxoscope"
@@ -15,6 +18,7 @@ const STORE_NAME = "copies"
 const MAX_WAIT_FOR_COPIES_MS = 1000
 
 let database
+let generationAtLoad // This is null if local storage had no id when the page was loaded.
 // The generation for which this tab has last synchronized the copies. It is undefined after a
 // failure, so that the tab tries again.
 let synchronizedGeneration
@@ -45,8 +49,8 @@ function restoreCopies() {
   return restoring
 }
 
-// Puts back the copies of earlier generations, and makes those of the current generation equal to
-// local storage. It uses one transaction, so that two tabs can't both put back the same copy.
+// Puts back the copies of earlier generations, and brings those of the current generation up to
+// date. It uses one transaction, so that two tabs can't both put back the same copy.
 async function synchronizeCopies() {
   database ??= await openDatabase()
   const store = openStore()
@@ -57,10 +61,13 @@ async function synchronizeCopies() {
   const earlier = copies.filter(copy => !isCurrent(copy)).sort((first, second) => parseInt(second.generation) - parseInt(first.generation))
   const restored = earlier.filter(putBack)
   const copiedTexts = new Map(copies.filter(isCurrent).map(({ key, text }) => [key, text]))
-  for (const key of new Set([...storedKeys(), ...copiedTexts.keys()])) {
+  // If the generation is older than this tab, an older page may have removed entries unnoticed.
+  const possiblyRemoved = generation === generationAtLoad ? copiedTexts.keys() : []
+  for (const key of new Set([...storedKeys(), ...possiblyRemoved])) {
     if (storedText(key) !== copiedTexts.get(key)) copyEntry(store, generation, key)
   }
-  for (const copy of restored) store.delete([copy.generation, copy.key])
+  // Keep the earlier copies if the storage has been cleared again in the meantime.
+  if (currentGeneration() === generation) for (const copy of restored) store.delete([copy.generation, copy.key])
   store.transaction.commit()
   if (hasStarted && restored.length > 0) catchUp()
 }
@@ -97,7 +104,11 @@ function copyEntry(store, generation, key) {
 // Starts to keep the copies up to date. That includes the changes of other tabs, because a tab with
 // an older version of Paxoscope makes no copies.
 function keepCopies() {
-  addEventListener("storage", ({ key }) => updateCopies(ownKeys([key])))
+  generationAtLoad = unlessBlocked(() => localStorage.getItem(GENERATION_KEY))
+  addEventListener("storage", ({ key, newValue }) => {
+    const isRemoval = newValue === null
+    updateCopies(ownKeys([key]).filter(ownKey => isRemoval || storedText(ownKey)))
+  })
   restoreCopies()
 }
 

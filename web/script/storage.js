@@ -59,7 +59,7 @@ async function catchUp() {
   // to wait, because its copy may be about to come back.
   updateCopies(passOnChanges(storedKeys()))
   await restoreCopies()
-  updateCopies(passOnChanges())
+  passOnChanges()
   send("mergeBackups")
 }
 

@@ -237,3 +237,33 @@ test("a tab that is waiting for the copies doesn't overwrite another tab's answe
   await press(second, "1")
   assert.deepEqual(await answeredPages(blank), [6, 8])
 })
+
+test("the late news of a write doesn't remove the copy of an entry that has been cleared since", async () => {
+  const page = await open("#roles/6")
+  await press(page, "1")
+  await page.evaluate(key => {
+    const newValue = localStorage.getItem(key)
+    localStorage.clear()
+    dispatchEvent(new StorageEvent("storage", { key, newValue }))
+  }, PROGRESS)
+  await waitForCopies(page)
+  await page.close()
+  await logOut(page)
+  assert.deepEqual(await answeredPages(page), [6])
+})
+
+test("a run that an older page deletes stays gone, whether a tab was open or was opened later", async () => {
+  for (const isTabOpen of [true, false]) {
+    const page = await open("#sandbox")
+    await press(page, "c", "A", "1", "q")
+    await waitForCopies(page)
+    if (!isTabOpen) await page.close()
+    const older = await openBeside(page, "other")
+    await older.evaluate(() => localStorage.removeItem(Object.keys(localStorage).find(key => key.includes("/run/"))))
+    const watcher = isTabOpen ? page : await visit(page, "")
+    await waitForCopies(watcher)
+    await watcher.close()
+    await logOut(page)
+    assert.deepEqual(await storedEntries(await visit(page, "")), {})
+  }
+})
