@@ -36,11 +36,11 @@ pub(super) struct ResultLine {
 }
 
 impl ResultLine {
-    /// Returns the parts of the line that say how the student did, and on which page. The answer
-    /// has only its letters and digits, because an email program may change its punctuation.
+    /// Returns the parts of the line that say how the student did, and on which page. Curly
+    /// apostrophes in the answer are made straight, because an email program may have curled them.
     pub(super) fn outcome_and_answer(&self) -> (&Head, String) {
         let answer = self.wrong_answer.as_deref().unwrap_or_default();
-        (&self.head, answer.replace(|char: char| !char.is_alphanumeric(), ""))
+        (&self.head, answer.replace(['‘', '’'], "'"))
     }
 }
 
