@@ -5,7 +5,7 @@
 // the current generation, so clearing it starts a new one. Each copy belongs to the generation in
 // which it was made:
 //
-// - The copies of the current generation follow the writes to local storage, and the removals.
+// - The copies of the current generation are updated whenever an entry is written or removed.
 // - The copy of an earlier generation is never changed. It is removed once it has been put back.
 //
 // An entry that is merely missing doesn't count as removed, because a tab may be about to put it
@@ -25,7 +25,7 @@ let synchronizedGeneration
 let restoring // The promise that `restoreCopies` returns.
 
 // Returns the id of the current generation. If the storage has no room for an id, returns the tab's
-// own id. Copies with that id later count as an earlier generation, so they are never lost.
+// own id. Later, copies with that id count as an earlier generation, so they are never lost.
 function currentGeneration() {
   return unlessBlocked(() => {
     if (!localStorage.getItem(GENERATION_KEY)) localStorage.setItem(GENERATION_KEY, newId())

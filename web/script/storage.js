@@ -68,7 +68,8 @@ async function onStorage({ key }) {
   const keys = ownKeys([key])
   passOnChanges(keys.filter(storedText))
   const hasReadCopies = await restoreCopies()
-  // The key is null if the storage has been cleared. Without the copies, everything is then gone.
+  // The key is null if the storage has been cleared. If the copies can't be read either, tell the app
+  // that every entry has been removed.
   passOnChanges(key === null && !hasReadCopies ? undefined : keys)
 }
 

@@ -70,7 +70,7 @@ pub(crate) enum EventKind {
     Input,
     /// The screen may change, but the user expects no response.
     Change,
-    /// The event itself brings nothing new.
+    /// The event gives a screen reader nothing to announce.
     Routine,
 }
 

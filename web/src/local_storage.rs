@@ -106,9 +106,6 @@ fn pass_to_app(entries: &Entries, app: &mut App) {
     // The library assumes that the last lesson progress it is given is the most recent, but
     // `entries` is not ordered by time. So after all entries, pass it the `latest` entry again.
     for (key, text) in entries.iter().chain(latest) {
-        if let Some(work) = work_that_needs(key) {
-            app.set_file_removed(work, text.is_empty());
-        }
         match (parse_storage_key(key), key.strip_prefix(LESSON_PREFIX)) {
             (Some(SaveFileKey::Run(name)), _) if text.is_empty() => {
                 app.library_mut().forget_run(&name)
@@ -126,6 +123,14 @@ fn pass_to_app(entries: &Entries, app: &mut App) {
                 Err(_) => app.library_mut().remove_lesson(id),
             },
             (None, None) => {}
+        }
+        if let Some(work) = work_that_needs(key) {
+            let library = app.workspace().library();
+            let lacks_lesson = match &work {
+                SaveFileKey::LessonProgress(id) => library.find_lesson(id).is_none(),
+                SaveFileKey::Run(_) => false,
+            };
+            app.set_file_removed(work, text.is_empty() || lacks_lesson);
         }
     }
 }

@@ -757,8 +757,12 @@ fn open_lesson_that_another_tab_removes_is_not_saved_until_its_next_change() {
     let browser = Browser::with_lesson();
     let mut tab = browser.open("#fixture");
     browser.storage.borrow_mut().remove("lesson/fixture");
-    tab.send(Event::StoredByOtherTab([("lesson/fixture".to_owned(), String::new())].into()));
-    assert!(tab.grid().contains("not saved"), "{}", tab.grid());
+    for (key, text) in
+        [("lesson/fixture", ""), ("progress/fixture", &browser.stored("progress/fixture"))]
+    {
+        tab.send(Event::StoredByOtherTab([(key.to_owned(), text.to_owned())].into()));
+        assert!(tab.grid().contains("not saved"), "{}", tab.grid());
+    }
     tab.press("1");
     assert!(!tab.grid().contains("not saved"), "{}", tab.grid());
     assert!(tab.reload().text().contains("Who is active?"));
