@@ -354,6 +354,15 @@ fn saved_email_counts_each_of_its_results_once() {
     ] {
         assert_eq!(tally_of_email(&body), tally(result.repeat(count)), "{body}");
     }
+    for (answers, count) in
+        [(["b ≤ c", "b ≥ c"], "2 results"), (["b – c…", "b - c..."], "1 result")]
+    {
+        let [body, file] = answers.map(|answer| result.replace("older", answer));
+        let body = part("text/plain; charset=utf-8", &body);
+        let file = part("text/plain; charset=utf-8\r\nContent-Disposition: attachment", &file);
+        let output = tally_of_email(&multipart("mixed", &[&body, &file]));
+        assert!(output.out.contains(&format!("Counted {count}")), "{output:?}");
+    }
     let autocorrected = part("text/plain; charset=utf-8", &result.replace('\'', "’"));
     let output = tally_of_email(&multipart("mixed", &[&autocorrected, &text_file]));
     assert!(output.out.contains('’') && output.out.contains("Counted 1 result"), "{output:?}");

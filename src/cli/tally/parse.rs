@@ -36,11 +36,11 @@ pub(super) struct ResultLine {
 }
 
 impl ResultLine {
-    /// Returns the parts of the line that say how the student did, and on which page. Curly
-    /// apostrophes in the answer are made straight, because an email program may have curled them.
+    /// Returns the parts of the line that say how the student did, and on which page. The answer gets
+    /// plain apostrophes, dashes and dots, because an email program may have replaced them.
     pub(super) fn outcome_and_answer(&self) -> (&Head, String) {
         let answer = self.wrong_answer.as_deref().unwrap_or_default();
-        (&self.head, answer.replace(['‘', '’'], "'"))
+        (&self.head, answer.replace(['‘', '’'], "'").replace(['–', '—'], "-").replace('…', "..."))
     }
 }
 
