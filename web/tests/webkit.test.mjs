@@ -41,7 +41,8 @@ test("WebKit: each character of a saved run takes one byte of the storage", { sk
   await driver.wait(until.elementIsVisible(driver.findElement(By.id("bar"))), TIMEOUT_MS)
   const before = await driver.executeScript(freeCharacters)
   await driver.executeScript(dropFile, fullTimedRun())
-  const stored = await driver.wait(() => driver.executeScript(() => Object.values(localStorage).join("").length), TIMEOUT_MS)
+  const lengthOfRun = () => Object.entries(localStorage).find(([key]) => key.includes("/run/"))?.[1].length
+  const stored = await driver.wait(() => driver.executeScript(lengthOfRun), TIMEOUT_MS)
   const used = before - await driver.executeScript(freeCharacters)
   assert(used < 1.1 * stored, `${stored} characters take ${used} bytes`)
 })
