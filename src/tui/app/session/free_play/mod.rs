@@ -22,6 +22,7 @@ pub(crate) mod options;
 mod origin;
 pub(crate) mod resume;
 mod stepper;
+mod stops;
 mod unsafe_setting;
 mod visibility;
 pub(crate) mod what_if;
