@@ -4,7 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::phrases::{MAX_LISTED, format_n_more};
+use itertools::Itertools;
+
+use super::description::first_fitting_narration;
+use super::phrases::{MAX_LISTED, format_n_more, slot_list};
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{
     ClientBranch, CommandId, CommanderBranch, Configuration, HandlerBranch, Leader, LeaderBranch,
@@ -137,7 +140,7 @@ pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
     world.leaders().iter().filter(|node| node.up).map(|node| &*node.state).filter(is_outdated)
 }
 
-/// If `step` starts phase 2 for a slot that is already chosen, explains why the leader does that.
+/// If `step` starts phase 2 for slots that are already chosen, explains why the leader does that.
 pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
     // Once a bug has had an effect, the leader may be proposing the chosen command only by luck.
     if step.after.monitor.has_deviated_from_correct_paxos() {
@@ -151,16 +154,25 @@ pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String>
     let is_known_to_a_replica =
         |pvalue: &PValue| step.after.world.is_decided_at_a_replica(pvalue.slot);
     let repeated = spawned.filter(|pvalue| history.is_reproposal(*pvalue));
-    // Prefer a slot whose decision no replica knows.
-    let pvalue = repeated.min_by_key(is_known_to_a_replica)?;
-    let (leader, slot) = (pvalue.ballot.leader, pvalue.slot);
-    if is_known_to_a_replica(&pvalue) {
+    // Prefer the slots whose decisions no replica knows.
+    let group = repeated.min_set_by_key(is_known_to_a_replica);
+    let first = group.first()?;
+    let leader = first.ballot.leader;
+    let verb_and_pronoun = |count| if count == 1 { ("is", "it") } else { ("are", "them") };
+    if is_known_to_a_replica(first) {
+        let mut slots = slot_list(group.iter().map(|pvalue| pvalue.slot));
+        slots[..1].make_ascii_uppercase();
+        let (verb, pronoun) = verb_and_pronoun(group.len());
         return Some(format!(
-            "Slot {slot} is decided already, but {leader} repeats phase 2 for it."
+            "{slots} {verb} decided already, but {leader} repeats phase 2 for {pronoun}."
         ));
     }
-    let name = view.command_name(pvalue.command);
-    Some(format!("{name} is chosen, but no replica knows that yet. {leader} proposes it again."))
+    let commands = group.iter().map(|pvalue| pvalue.command).unique().collect_vec();
+    let (verb, pronoun) = verb_and_pronoun(commands.len());
+    let chosen = format!("{} {verb} chosen", view.command_list(commands.into_iter()));
+    Some(first_fitting_narration(["knows that yet", "knows yet"].map(|knows| {
+        format!("{chosen}, but no replica {knows}. {leader} proposes {pronoun} again.")
+    })))
 }
 
 /// Returns a note if a command was handed straight to a leader, as on some slides, and was never

@@ -1,16 +1,14 @@
 //! Narration of what the environment does to the processes: faults, timers and option changes.
 
-use std::collections::BTreeSet;
-
 use itertools::Itertools;
 
 use super::HideableConcept;
 use super::ViewOptions;
 use super::actions::{action_label, restored_links};
 use super::description::{StepDescription, first_fitting_narration, first_fitting_summary};
-use super::phrases::machines_with_is_or_are;
+use super::phrases::{machines_with_is_or_are, slot_list};
 use crate::engine::protocol::{
-    AcceptorId, LeaderId, MessageKind, OnPreempted, ProcessId, ProtocolOptions, Slot, StableField,
+    AcceptorId, LeaderId, MessageKind, OnPreempted, ProcessId, ProtocolOptions, StableField,
 };
 use crate::engine::sim::{
     Action, Envelope, Machine, OptionChange, Partition, SetChange, Step, World,
@@ -253,21 +251,20 @@ pub(super) fn describe_resend(
 /// Describes a replica's retransmission, in which it repeats its proposals and asks for missing
 /// decisions.
 fn describe_replica_resend(replica: ProcessId, sent: &[&Envelope]) -> StepDescription {
-    let slots: BTreeSet<Slot> =
-        sent.iter().filter_map(|envelope| envelope.message.slot()).collect();
-    let missing = match slots.len() {
-        1 => format!("slot {}", join_with_and(&slots)),
-        2 => format!("slots {}", join_with_and(&slots)),
-        count => format!("{count} slots"),
-    };
+    let missing = slot_list(sent.iter().filter_map(|envelope| envelope.message.slot()));
     let is_proposal = |envelope: &&Envelope| envelope.message.kind() == MessageKind::Propose;
-    let text = if sent.iter().any(is_proposal) {
-        format!("The timer at {replica} fires. It proposes again and asks about {missing}.")
+    let request = if sent.iter().any(is_proposal) {
+        "proposes again and asks about"
     } else {
-        format!("The timer at {replica} fires. It asks what was decided in {missing}.")
+        "asks what was decided in"
     };
-    let summary = format!("{replica} asks about {missing}");
-    StepDescription { text, summary }
+    StepDescription {
+        text: first_fitting_narration(
+            [request, "asks about"]
+                .map(|request| format!("The timer at {replica} fires. It {request} {missing}.")),
+        ),
+        summary: format!("{replica} asks about {missing}"),
+    }
 }
 
 pub(super) fn describe_p1a_resend(

@@ -199,19 +199,27 @@ impl LogGrid {
         }
     }
 
-    /// Returns a grid of `columns` slots that follows the end of the log, but never scrolls past
+    /// Returns a grid of `columns` slots that follows the last slot in use, but never scrolls past
     /// the lowest slot that a running replica has yet to perform.
     pub fn following_log_end(state: &State, columns: usize) -> Self {
+        Self::including(state, None, columns)
+    }
+
+    /// Like [`Self::following_log_end`], but scrolls just far enough to include `slot`.
+    pub(crate) fn including(state: &State, slot: Option<Slot>, columns: usize) -> Self {
         let first_slot = state.world.context().options.first_slot;
         let replicas = state.world.replicas();
         let next_proposal_slots = replicas.iter().map(|replica| replica.state.slot_in);
         let after_last_vote = state.history().last_used_slot().map(Slot::next);
-        let end = next_proposal_slots.chain(after_last_vote).max();
+        let first_unused = next_proposal_slots.chain(after_last_vote).fold(first_slot, Slot::max);
 
-        let earlier_columns = u32::try_from(columns.saturating_sub(1)).unwrap_or(u32::MAX);
-        let last_page_start = Slot(end.unwrap_or(first_slot).0.saturating_sub(earlier_columns));
+        let width = u32::try_from(columns.max(1)).unwrap_or(u32::MAX);
         let running = replicas.iter().filter(|replica| replica.up);
-        let start = running.map(|replica| replica.state.slot_out).fold(last_page_start, Slot::min);
+        let slot_outs = running.map(|replica| replica.state.slot_out);
+        let mut start = slot_outs.fold(Slot(first_unused.0.saturating_sub(width)), Slot::min);
+        if let Some(slot) = slot {
+            start = start.clamp(Slot(slot.0.saturating_sub(width - 1)), slot);
+        }
         Self::new(state, start.max(first_slot), columns)
     }
 }

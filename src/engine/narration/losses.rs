@@ -37,13 +37,17 @@ fn first_loss_note<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>)
         return None;
     }
     let (world, kind) = (&last.after.world, message.kind());
+    // Name the receiver, because the step may send the same message to others, who do get it.
     let loss = if world.is_up(*to) {
-        format!("This {kind} is lost on a cut link.")
+        format!("The {kind} to {to} is lost on a cut link.")
     } else {
-        format!("{to} is down, so this {kind} is lost.")
+        format!("{to} is down, so the {kind} to {to} is lost.")
     };
     if world.network().all_copies().any(|envelope| envelope.to == *to && world.is_held(envelope)) {
-        return Some(format!("{loss} Older messages to {to} are held."));
+        return Some(first_fitting_narration([
+            format!("{loss} Older messages to {to} are held."),
+            format!("{loss} Older messages are held."),
+        ]));
     }
     Some(loss)
 }

@@ -75,7 +75,8 @@ impl Milestone {
         }
     }
 
-    fn election_result(step: &Step) -> Option<Self> {
+    /// Returns the milestone of a leader that is elected or preempted in `step`.
+    pub(crate) fn election_result(step: &Step) -> Option<Self> {
         let ProcessId::Leader(id) = step.action.envelope()?.to else {
             return None;
         };

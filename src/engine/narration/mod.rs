@@ -56,3 +56,4 @@ pub(crate) use cluster_notes::{
 pub(crate) use environment::summarize_option_change;
 pub(crate) use progress::{progress_wordings, repair_advice};
 pub(crate) use roles::takeover::{highest_competing_vote, reported_votes, takeover_note};
+pub(crate) use step::slot_of_step;

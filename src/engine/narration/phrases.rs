@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use itertools::Itertools;
+
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{Ballot, CommandId, LeaderId, Message, PValue, ProcessId, Slot};
 use crate::engine::sim::{BallotNum, Detail, Machine, World};
@@ -41,6 +43,22 @@ pub(super) fn spell_count_with_noun(count: usize, noun: &str) -> String {
 /// Returns `1 more vote` or `2 more votes`.
 pub(super) fn format_n_more(count: usize, noun: &str) -> String {
     format_count(count, &format!("more {noun}"), &format!("more {noun}s"))
+}
+
+/// Returns `slot 1`, `slots 1 and 2` or `slots 1–3 and 5`, or a count such as `7 slots` if the list
+/// would be too long.
+pub(super) fn slot_list(slots: impl IntoIterator<Item = Slot>) -> String {
+    let slots = slots.into_iter().sorted().dedup().collect_vec();
+    let ranges = slots.chunk_by(|slot, next| slot.next() == *next);
+    let items = ranges.flat_map(|range| match range {
+        [first, _, .., last] => vec![format!("{first}–{last}")],
+        one_or_two => one_or_two.iter().map(Slot::to_string).collect(),
+    });
+    match (&slots[..], items.collect_vec()) {
+        ([only], _) => format!("slot {only}"),
+        (_, items) if items.len() > MAX_LISTED => format_count(slots.len(), "slot", "slots"),
+        (_, items) => format!("slots {}", join_with_and(items)),
+    }
 }
 
 /// Returns the leaders that `leader` pings and waits for: `L1`, `L1 and L2` or `the other leaders`.

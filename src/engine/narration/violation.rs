@@ -223,6 +223,40 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
     }
 }
 
+/// Returns a slot that the [sentence](describe_violation) about `violation` names, if any.
+pub(super) const fn slot_of_violation(violation: &Violation) -> Option<Slot> {
+    match *violation {
+        Violation::Conflict(CommandConflict { slot, .. })
+        | Violation::MissingDecision { slot, .. }
+        | Violation::OutsideWindow { slot, .. }
+        | Violation::DecidedButNotChosen { slot, .. }
+        | Violation::DecidedButNotRequested { slot, .. }
+        | Violation::CollectedTooEarly { slot, .. }
+        | Violation::TwoConfigurations { slot, .. } => Some(slot),
+        Violation::VoteInOtherBallot { vote: pvalue, .. }
+        | Violation::LostVote { vote: pvalue, .. }
+        | Violation::TwoVotesInBallot([pvalue, _])
+        | Violation::VoteAgainstChosen { vote: pvalue, .. }
+        | Violation::RepeatedCommander(pvalue)
+        | Violation::TwoProposalsInBallot([pvalue, _])
+        | Violation::ProposalAgainstChosen { proposal: pvalue, .. }
+        | Violation::InventedReport { pvalue, .. }
+        | Violation::UnreportedVote { vote: pvalue, .. }
+        | Violation::InventedVote { pvalue, .. }
+        | Violation::UnsafeProposal { higher: pvalue, .. } => Some(pvalue.slot),
+        Violation::WrongLog { .. }
+        | Violation::SlotOutDecreased { .. }
+        | Violation::PromiseDecreased { .. }
+        | Violation::BrokenPromise { .. }
+        | Violation::ActiveWithoutQuorum { .. }
+        | Violation::BallotDecreased { .. }
+        | Violation::ForeignBallot { .. }
+        | Violation::ReusedBallot(_)
+        | Violation::BallotAhead { .. }
+        | Violation::StaleRead { .. } => None,
+    }
+}
+
 /// Describes a replica that has applied the commands `performed` instead of `expected`.
 fn describe_wrong_log(
     view: &ViewOptions,

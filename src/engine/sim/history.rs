@@ -31,6 +31,8 @@ pub struct History {
     scout_counts: SharedMap<Ballot, u32>,
     /// The contents of all `decision` messages sent.
     decided_commands: SharedSet<(Slot, CommandId)>,
+    /// The pvalues whose commanders have counted a quorum of votes.
+    decided_pvalues: SharedSet<PValue>,
     /// The acceptors that have replied to the `p1a` of each ballot with a promise.
     promises: SharedMap<Ballot, AcceptorSet>,
     /// For each configuration, the highest slot that a `propose` message has assigned to it.
@@ -112,6 +114,9 @@ impl History {
             (_, HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })) => {
                 *self.commander_counts.entry(pvalue).or_default() += 1;
             }
+            (_, HandlerBranch::Commander(CommanderBranch::P2bQuorum { pvalue })) => {
+                self.decided_pvalues.insert(pvalue);
+            }
             (_, HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot })) => {
                 *self.scout_counts.entry(ballot).or_default() += 1;
             }
@@ -185,6 +190,11 @@ impl History {
     /// Returns `true` if a quorum has accepted exactly `pvalue`.
     pub(crate) fn is_pvalue_chosen(&self, pvalue: &PValue) -> bool {
         self.includes_quorum(self.voters(pvalue), pvalue.slot)
+    }
+
+    /// Returns `true` if the commander of `pvalue` has counted a quorum and sent its decision.
+    pub(crate) fn has_commander_decided(&self, pvalue: &PValue) -> bool {
+        self.decided_pvalues.contains(pvalue)
     }
 
     /// Returns the phase 2 quorum for `slot`. It comes from the configuration that the replicas

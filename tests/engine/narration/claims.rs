@@ -60,12 +60,13 @@ const STRONG_WORDS: [&str; 7] = ["nobody", "never", "ever", "only", "ignores", "
 type Claim = fn(&Step, &str) -> bool;
 
 /// Phrases, each with the check for a sentence that contains it.
-const CLAIMS: [(&str, Claim); 11] = [
+const CLAIMS: [(&str, Claim); 12] = [
     (" ignores", |step, _| has_no_effect(step) || mentions_garbage_collection(step)),
     ("will reject lower ballots", has_adopted_named_ballot),
     ("acceptors is up", too_few_acceptors_are_up),
     ("acceptors are up", too_few_acceptors_are_up),
-    ("has a majority", is_adopted_by_quorum),
+    ("has a majority.", is_adopted_by_quorum),
+    ("has a majority for slot", |step, _| is_accepted_by_majority(step)),
     ("completing a majority", |step, _| is_accepted_by_majority(step)),
     ("a majority of replicas has performed", is_performed_by_majority),
     ("no longer counts", |step, _| has_no_scout_or_commander_for_reply(step)),
@@ -310,7 +311,9 @@ fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
 }
 
 fn is_accepted_by_majority(step: &Step) -> bool {
-    let Message::P2a { pvalue } = step.action.envelope().unwrap().message else {
+    let (Message::P2a { pvalue } | Message::P2b { request: pvalue, .. }) =
+        step.action.envelope().unwrap().message
+    else {
         return false;
     };
     step.after.history().voters(&pvalue).count() * 2 > step.after.world.current_acceptors().count()

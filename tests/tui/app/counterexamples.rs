@@ -277,5 +277,5 @@ fn comparison_with_correct_paxos_is_whole_or_absent() {
     let mut tui = sandbox_after("option bugs +no_repropose");
     tui.press("B end left left left");
     tui.resize(100, 24).shows("and performs A.").does_not_show("In correct Paxos");
-    tui.resize(200, 50).shows("In correct Paxos: R1 performs A. It also proposes");
+    tui.resize(200, 50).shows("In correct Paxos: R1 performs A. Since B lost slot 1");
 }

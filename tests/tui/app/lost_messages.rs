@@ -21,7 +21,7 @@ fn log_length(tui: &Tui, replica: usize) -> usize {
 
 #[test]
 fn lost_message_is_drawn_for_one_step_and_explained_once() {
-    const EXPLANATION: &str = "so this p1a is lost";
+    const EXPLANATION: &str = "so the p1a to A2 is lost";
     let mut tui = sandbox_after("crash A2");
     tui.press("space").shows("p1a(0.0) lost").shows(EXPLANATION);
     tui.press("space").does_not_show("lost");
@@ -147,12 +147,12 @@ fn messages_sent_before_their_sender_crashes_still_arrive_in_timed_mode() {
 fn note_on_the_first_loss_mentions_held_messages_only_if_there_are_some() {
     let mut tui = Tui::of(paxoscope::tui::app::Session::default_sandbox());
     tui.apply("crash A2; elect L0");
-    tui.shows("A2 is down, so this p1a is lost.");
+    tui.shows("A2 is down, so the p1a to A2 is lost.");
     tui.does_not_show("Older messages");
 
     let mut tui = Tui::of(paxoscope::tui::app::Session::default_sandbox());
     tui.apply("elect L0; partition L0 | A2; resend L0");
-    tui.shows("This p1a is lost on a cut link. Older messages to A2 are held.");
+    tui.shows("The p1a to A2 is lost on a cut link. Older messages to A2 are held.");
 }
 
 #[test]

@@ -107,7 +107,7 @@ fn only_a_question_hides_an_outdated_leader_and_does_so_even_after_a_fault() {
     assert_eq!(
         remarks,
         [
-            "R0 is down, so this request is lost.",
+            "R0 is down, so the request to R0 is lost.",
             "Slot 1 is decided already, but L0 repeats phase 2 for it."
         ]
     );

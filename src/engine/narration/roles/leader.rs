@@ -38,6 +38,18 @@ pub(crate) fn describe_leader_step(
     description.unwrap_or_else(|| StepDescription::for_ignored_message(id))
 }
 
+/// Returns the slot that the narration of the leader's step names, if that differs from the slot of
+/// the delivered message.
+pub(crate) fn narrated_slot(step: &Step, id: LeaderId) -> Option<Slot> {
+    if let Message::Progress { slot_out } = step.action.envelope()?.message {
+        return Some(slot_out);
+    }
+    match main_branch(step, step.before.world.leader_state(id))? {
+        HandlerBranch::Leader(LeaderBranch::ProposalResumed { slot }) => Some(slot),
+        _ => None,
+    }
+}
+
 #[derive(Clone, Copy)]
 pub(super) struct LeaderStepNarrator<'a> {
     pub(super) view: &'a ViewOptions,
@@ -152,6 +164,9 @@ impl<'a> LeaderStepNarrator<'a> {
         // a bug.
         let reason = if is_rejection && phase == Phase::One && self.before.active {
             "it has already finished phase 1"
+        } else if let Some(slot) = self.slot_decided_by_commander() {
+            let quorum = self.step.before.history().quorum_for_slot(slot).noun();
+            &format!("it already has a {quorum} for slot {slot}")
         } else {
             &format!("it no longer counts replies to that {request}")
         };
@@ -159,6 +174,22 @@ impl<'a> LeaderStepNarrator<'a> {
             text: format!("{id} ignores this {reply}: {reason}."),
             summary: format!("{id} ignores a late {reply}"),
         }
+    }
+
+    /// If the delivered message is a `p2b` whose commander has already counted a quorum, returns the
+    /// commander's slot. Returns `None` if the leader has crashed since then, or if a bug may have
+    /// made it miscount.
+    fn slot_decided_by_commander(self) -> Option<Slot> {
+        let Message::P2b { request: pvalue, .. } = self.delivered_message()? else {
+            return None;
+        };
+        let state = &self.step.before;
+        let may_have_miscounted = self.view.hides_enabled_bug(self.context())
+            || state.monitor.has_deviated_from_correct_paxos();
+        let is_remembered =
+            pvalue.slot < self.before.gc_slot || self.before.decisions.contains_key(&pvalue.slot);
+        let is_decided = state.history().has_commander_decided(pvalue);
+        (is_decided && is_remembered && !may_have_miscounted).then_some(pvalue.slot)
     }
 
     pub(super) fn describe_duplicate_reply(self, from: AcceptorId, noun: &str) -> StepDescription {

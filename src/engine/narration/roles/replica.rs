@@ -1,11 +1,14 @@
 //! A replica's steps, as sentences and as pseudocode (Figure 1 of the paper).
 
+use itertools::Itertools;
+
 use crate::engine::narration::ViewOptions;
 use crate::engine::narration::description::{
     StepDescription, describe_reply_to_learn, first_fitting_narration, first_fitting_summary,
     join_effect_and_cause,
 };
 use crate::engine::narration::listing::{PseudocodeTrace, header, line, listing};
+use crate::engine::narration::phrases::slot_list;
 use crate::engine::protocol::{
     CommandId, Configuration, HandlerBranch, OnDuplicateRequest, ProtocolOptions, Replica,
     ReplicaBranch, ReplicaId, Slot,
@@ -19,12 +22,7 @@ pub(crate) fn describe_replica_step(
     id: ReplicaId,
 ) -> StepDescription {
     let narrator = ReplicaStepNarrator::new(view, step, id);
-    let branches = || {
-        step.handler_branches().filter_map(|branch| match *branch {
-            HandlerBranch::Replica(branch) => Some(branch),
-            _ => None,
-        })
-    };
+    let branches = || replica_branches(step);
     // If a decision installs a new configuration, the narration is about that configuration.
     let reconfigurations =
         branches().filter(|branch| matches!(branch, ReplicaBranch::Reconfigure { .. }));
@@ -33,32 +31,59 @@ pub(crate) fn describe_replica_step(
     description.unwrap_or_else(|| StepDescription::for_ignored_message(id))
 }
 
+/// Returns a slot that the narration of the replica's step names, or else the slot of the message
+/// that the replica receives.
+pub(crate) fn narrated_slot(step: &Step, id: ReplicaId) -> Option<Slot> {
+    let (mut reconfigured, mut lost, mut proposed, mut awaited) = (None, None, None, None);
+    for branch in replica_branches(step) {
+        match branch {
+            ReplicaBranch::Reconfigure { configuration } => {
+                reconfigured = reconfigured.or(Some(configuration.first_slot()));
+            }
+            ReplicaBranch::ProposalDisplaced { slot, .. } => lost = Some(slot),
+            ReplicaBranch::Propose { slot, .. } => proposed = Some(slot),
+            ReplicaBranch::WindowFull { .. } => {
+                awaited = Some(step.after.world.replica_state(id).slot_out);
+            }
+            _ => {}
+        }
+    }
+    reconfigured.or(lost).or(proposed).or(step.action.envelope()?.message.slot()).or(awaited)
+}
+
+fn replica_branches(step: &Step) -> impl Iterator<Item = ReplicaBranch> {
+    step.handler_branches().filter_map(|branch| match *branch {
+        HandlerBranch::Replica(branch) => Some(branch),
+        _ => None,
+    })
+}
+
 struct ReplicaStepNarrator<'a> {
     view: &'a ViewOptions,
     step: &'a Step,
     id: ReplicaId,
     proposed: Vec<(Slot, CommandId)>,
     performed: Vec<(Slot, CommandId)>,
+    /// The proposals whose slots have gone to other commands.
+    displaced: Vec<(Slot, CommandId)>,
     after: &'a Replica,
 }
 
 impl<'a> ReplicaStepNarrator<'a> {
     fn new(view: &'a ViewOptions, step: &'a Step, id: ReplicaId) -> Self {
-        let mut proposed = Vec::new();
-        let mut performed = Vec::new();
-        for branch in step.handler_branches() {
-            match *branch {
-                HandlerBranch::Replica(ReplicaBranch::Propose { slot, command }) => {
-                    proposed.push((slot, command));
-                }
-                HandlerBranch::Replica(ReplicaBranch::Perform { slot, command }) => {
-                    performed.push((slot, command));
+        let (mut proposed, mut performed, mut displaced) = (Vec::new(), Vec::new(), Vec::new());
+        for branch in replica_branches(step) {
+            match branch {
+                ReplicaBranch::Propose { slot, command } => proposed.push((slot, command)),
+                ReplicaBranch::Perform { slot, command } => performed.push((slot, command)),
+                ReplicaBranch::ProposalDisplaced { slot, proposed: command } => {
+                    displaced.push((slot, command));
                 }
                 _ => {}
             }
         }
-
-        Self { view, step, id, proposed, performed, after: step.after.world.replica_state(id) }
+        let after = step.after.world.replica_state(id);
+        Self { view, step, id, proposed, performed, displaced, after }
     }
 
     /// Describes the whole step in terms of `branch`, one of the branches that the replica's
@@ -205,7 +230,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         }
         let performs = self.performed_commands_clause();
         let short = format!("{id} {performs}.");
-        let text = if self.proposed.is_empty() {
+        let text = if self.proposed.is_empty() && self.displaced.is_empty() {
             let learns = format!("{id} learns the decision for slot {slot}");
             first_fitting_narration([format!("{learns} and {performs}."), short])
         } else {
@@ -276,14 +301,41 @@ impl<'a> ReplicaStepNarrator<'a> {
     /// Adds a sentence about the commands that the replica proposes after a decision. Those
     /// commands either lost their slot to another command, or were waiting for the window to move.
     fn append_new_proposals(&self, description: StepDescription) -> StepDescription {
-        if self.proposed.is_empty() {
+        let sentences = if !self.displaced.is_empty() {
+            self.lost_slot_wordings()
+        } else if !self.proposed.is_empty() {
+            let lists = self.view.proposal_lists_longest_first(&self.proposed);
+            lists.map(|list| format!("It also proposes {list}.")).collect()
+        } else {
             return description;
-        }
+        };
         let StepDescription { text, summary } = description;
-        let lists = self.view.proposal_lists_longest_first(&self.proposed);
-        let texts = lists.map(|list| format!("{text} It also proposes {list}."));
-        let text = first_fitting_narration(texts);
-        StepDescription { text, summary }
+        let texts = sentences.iter().map(|sentence| format!("{text} {sentence}"));
+        StepDescription { text: first_fitting_narration(texts), summary }
+    }
+
+    /// Returns ways to say which commands have lost their slots and what becomes of them, from
+    /// longest to shortest.
+    fn lost_slot_wordings(&self) -> Vec<String> {
+        let commands = self.displaced.iter().map(|&(_, command)| command).unique().collect_vec();
+        let names = self.view.command_list(commands.iter().copied());
+        let loss =
+            format!("{names} lost {}", slot_list(self.displaced.iter().map(|&(slot, _)| slot)));
+        let (id, pronoun) = (self.id, if commands.len() == 1 { "it" } else { "them" });
+        let new_slot = |lost: &CommandId| {
+            self.proposed.iter().find(|(_, command)| command == lost).map(|&(slot, _)| slot)
+        };
+        let mut outcomes = match commands.iter().map(new_slot).collect::<Option<Vec<_>>>() {
+            Some(slots) => vec![
+                format!("proposes {pronoun} again, for {}", slot_list(slots)),
+                format!("proposes {pronoun} again"),
+            ],
+            // A command stays in the queue if other commands fill the window first.
+            None => vec![format!("queues {pronoun} again")],
+        };
+        outcomes.push("retries".to_owned());
+        let wordings = outcomes.iter().map(|outcome| format!("Since {loss}, {id} {outcome}."));
+        wordings.chain([format!("{loss}.")]).collect()
     }
 }
 

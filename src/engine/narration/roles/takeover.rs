@@ -85,6 +85,16 @@ impl Takeover {
     }
 }
 
+/// If the leader in `step` starts phase 2, as in a takeover, returns the last of the slots that the
+/// narration is about.
+pub(crate) fn narrated_slot(step: &Step) -> Option<Slot> {
+    let takeover = Takeover::of(step);
+    match takeover.proposal_to_narrate().or(takeover.forced.last().copied()) {
+        Some(proposal) => Some(proposal.highest_vote.slot),
+        None => takeover.proposals.last().map(|&(slot, _)| slot),
+    }
+}
+
 /// If `step` is a takeover of several slots, returns the details that its narration omits:
 /// `Slots 1 and 3 look free. In slot 4, B (1.1) beats C (0.0).`
 ///
