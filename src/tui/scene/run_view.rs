@@ -27,6 +27,8 @@ pub struct RunView<'a> {
     pub now: Option<Duration>,
     /// What must not be given away: a task's solution or a question's answer.
     pub spoiler: Option<Spoiler>,
+    /// The slot that the screen is about, which the log grid must include.
+    pub current_slot: Option<Slot>,
     pub(super) shows_vote_grids: bool,
     pub(super) detail: DetailLevel,
 }
@@ -40,6 +42,7 @@ impl<'a> RunView<'a> {
             view: input.view,
             now: input.now,
             spoiler,
+            current_slot: None,
             shows_vote_grids: match input.screen {
                 ScreenKind::Page(frame) => frame.shows_vote_grid,
                 ScreenKind::FreePlay(_) | ScreenKind::Task { .. } => true,

@@ -13,7 +13,7 @@ use super::queries::{last_step_if_reported, main_content};
 use super::run_view::RunView;
 use super::status_lines::{interactive_status_lines, page_status_lines, plot_status_lines};
 use super::story::Story;
-use super::votes::{chosen_headline, slot_with_votes, vote_grid};
+use super::votes::{chosen_headline, current_slot, slot_with_votes, vote_grid};
 use super::{NarrationStyle, Scene, TextPlacement};
 use crate::engine::narration::pseudocode::OwnerCode;
 use crate::engine::narration::{HideableConcept, SafetyStatus, ViewOptions};
@@ -139,20 +139,13 @@ impl<'a> Scene<'a> {
         let progress =
             disclosure.shows_progress.then(|| ProgressVerdict::of(run.state(), run.clock()));
         let scene = Self::new(input, run_view, Story::of(input));
-        let votes = vote_grid(input).and_then(|grid| match progress {
-            // During a duel, show the undecided slot that the header names. The usual grid might
-            // show a chosen slot, because the leaders repeat phase 2 for those too. If agreement is
-            // violated, the header reports the violation instead of the duel, so keep the usual
-            // grid.
-            Some(ProgressVerdict::Duel(_, slot))
-                if !matches!(scene.safety, SafetyStatus::AgreementViolated(_)) =>
-            {
-                run_view.vote_grid(slot)
-            }
-            Some(_) | None => Some(grid),
-        });
+        let votes = vote_grid(input);
+        // During timed autoplay, the log grid would shake if it followed every step.
+        let slot = votes.as_ref().map(|grid| grid.slot).or_else(|| current_slot(input));
+        let current_slot = slot.filter(|_| !input.is_timed_autoplay());
         Self {
             votes,
+            run_view: RunView { current_slot, ..run_view },
             progress,
             narration: interactive_status_lines(
                 input,

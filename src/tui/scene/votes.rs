@@ -4,23 +4,23 @@
 use itertools::chain;
 
 use super::input::{SceneInput, ScreenKind};
+use super::queries::last_step_if_reported;
 use super::run_view::RunView;
-use crate::engine::narration::{HideableConcept, VoteGrid};
+use crate::engine::narration::{HideableConcept, VoteGrid, slot_of_step};
 use crate::engine::protocol::{MessageKind, ProcessId, Slot};
 use crate::engine::sim::{Action, Envelope, ProcessField};
 use crate::engine::wording::join_with_and;
 
 /// Returns the vote grid, or `None` if nobody has voted yet or the screen hides the votes.
 ///
-/// In a task, the grid shows the task's slot. In the sandbox, it shows the slot that the cluster is
-/// working on. The grid is shown even if that slot has no votes yet, as long as another slot does.
+/// In a task, the grid shows the task's slot. In free play, it shows the [`current_slot`]. The grid
+/// is shown even if that slot has no votes yet, as long as another slot does.
 pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
     let slot = match input.screen {
         ScreenKind::Page(frame) if frame.task_slot.is_none() => {
             return vote_grid_of_most_relevant_slot(input);
         }
         ScreenKind::Page(frame) | ScreenKind::Task { frame, .. } => frame.task_slot,
-        ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => None,
         ScreenKind::FreePlay(_) => current_slot(input),
     };
     let grid_with_votes =
@@ -84,14 +84,11 @@ fn slots_by_relevance(input: &SceneInput<'_>) -> impl Iterator<Item = Slot> {
     chain!(message_slots, history.last_used_slot(), history.last_voted_slot())
 }
 
-/// Returns the slot that the cluster is working on.
-fn current_slot(input: &SceneInput<'_>) -> Option<Slot> {
-    let step = input.run.get_or_replay().last_step()?;
-    let handled_and_sent = chain(step.action.envelope(), step.sent_messages());
-    if let Some(highest) = handled_and_sent.filter_map(slot_of).max() {
-        return Some(highest);
-    }
-    if let Some(slot) = input.next_message().and_then(slot_of) {
+/// Returns the slot that the last step is about. If that step has no slot, returns the slot that
+/// the cluster works on next. Returns `None` if the screen reports no step.
+pub(super) fn current_slot(input: &SceneInput<'_>) -> Option<Slot> {
+    let step = last_step_if_reported(input)?;
+    if let Some(slot) = slot_of_step(step).or_else(|| input.next_message().and_then(slot_of)) {
         return Some(slot);
     }
     // A client's request has no slot yet. Use the receiving replica's `slot_in`, because the

@@ -381,16 +381,6 @@ fn rejection_is_a_milestone_only_while_its_scout_or_commander_is_running() {
 }
 
 #[test]
-fn vote_grid_stays_on_the_undecided_slot_of_a_duel() {
-    let mut tui = default_sandbox();
-    tui.press("> > > > > D");
-    tui.press_until(">", 20, |tui| tui.text().contains("undecided"));
-    for _ in 0..8 {
-        tui.press(">").shows("slot 3 undecided").shows("Slot 3:");
-    }
-}
-
-#[test]
 fn duel_does_not_take_the_vote_grid_from_a_violation() {
     let mut tui = default_sandbox();
     tui.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1");

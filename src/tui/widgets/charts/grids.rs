@@ -64,11 +64,12 @@ const RECONFIGURATION_MARK: char = '▸';
 /// The heading and the row of acceptor names.
 const VOTE_HEADER_ROWS: u16 = 2;
 
-/// Returns the log grid, with the newest slots that fit in `size`.
+/// Returns the log grid, with as many slots as fit in `size`.
 pub(crate) fn log_grid(run_view: &RunView<'_>, size: Size) -> Text<'static> {
     let cell_width = log_cell_width(run_view);
     let slot_count = size.width.saturating_sub(LOG_LABEL_WIDTH) / cell_width;
-    let grid = LogGrid::following_log_end(run_view.run.state(), slot_count.max(1).into());
+    let columns = slot_count.max(1).into();
+    let grid = LogGrid::including(run_view.run.state(), run_view.current_slot, columns);
     let reconfiguration_slots = run_view.world().new_configuration_start_slots();
     let slots = grid.slots.iter().map(|slot| {
         if reconfiguration_slots.contains(slot) {
@@ -167,13 +168,14 @@ pub(super) fn log_cell_span(
     }
 }
 
-/// Returns a legend such as `B? = proposed` for the first cell of `grid` that needs one.
+/// Returns a legend such as `B? = proposed` for the first cell of `grid` that needs one. A proposal
+/// is the most familiar kind of cell, so any other kind takes precedence.
 fn first_unperformed_cell_legend(run_view: &RunView<'_>, grid: &LogGrid) -> Option<Line<'static>> {
-    grid.rows.iter().flatten().find_map(|cell| {
-        let meaning = cell.legend_text()?;
-        let text = log_cell_span(run_view, *cell, u16::MAX);
-        Some(Line::styled(format!("{text} = {meaning}"), DIM))
-    })
+    let explained =
+        grid.rows.iter().flatten().filter_map(|cell| Some((*cell, cell.legend_text()?)));
+    let (cell, meaning) = explained.min_by_key(|(cell, _)| matches!(cell, LogCell::Proposed(_)))?;
+    let text = log_cell_span(run_view, cell, u16::MAX);
+    Some(Line::styled(format!("{text} = {meaning}"), DIM))
 }
 
 /// Names the acceptors of the first configuration that starts within or after `grid`.
