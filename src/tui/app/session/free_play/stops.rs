@@ -1,12 +1,15 @@
 //! Decides at which steps of a run the keys `>` and `<` stop.
 
 use crate::engine::narration::Milestone;
-use crate::engine::protocol::{Message, ProcessId};
-use crate::engine::sim::{Action, ActionClass, Envelope};
+use crate::engine::protocol::{LeaderId, Message, PValue, ProcessId, Replica};
+use crate::engine::sim::{Action, ActionClass, Envelope, State, Step, World};
 use crate::engine::timeline::RunTree;
 
-/// Returns `true` if `>` and `<` stop here: at a milestone, a caption, a fault, a repair, or when a
-/// decision has reached the logs.
+/// Returns `true` if `>` and `<` stop here: at a milestone, a caption, a fault or a repair.
+///
+/// In untimed mode, they also stop when a decision has reached the logs. With several commands in
+/// flight, they stop at a full pipeline and at a new gap too. In timed mode, those three things
+/// happen all the time.
 pub(super) fn is_at_stop(run: &RunTree) -> bool {
     let is_milestone = match run.last_step().and_then(Milestone::of) {
         // In timed mode, timers retransmit all the time, so stopping there would be noise.
@@ -14,20 +17,20 @@ pub(super) fn is_at_stop(run: &RunTree) -> bool {
         Some(_) => true,
         None => false,
     };
-    is_milestone
-        || run.caption().is_some()
-        || is_at_fault_or_repair(run)
-        || has_just_filled_logs(run)
-}
-
-/// Returns `true` if the last step made a replica's log grow, and no new decision can now be
-/// delivered to any replica. A decision that is held, for example by a partition, doesn't count.
-/// Always returns `false` in timed mode, where commands overlap.
-fn has_just_filled_logs(run: &RunTree) -> bool {
+    if is_milestone || run.caption().is_some() || is_at_fault_or_repair(run) {
+        return true;
+    }
     let (Some(step), None) = (run.last_step(), run.clock()) else {
         return false;
     };
-    let world = run.world();
+    let mut leaders = run.world().cluster().leaders();
+    fills_logs(step) || opens_gap(run, step) || leaders.any(|id| has_just_filled_pipeline(run, id))
+}
+
+/// Returns `true` if `step` makes a replica's log grow, and no new decision can then be delivered
+/// to any replica. A decision that is held, for example by a partition, doesn't count.
+fn fills_logs(step: &Step) -> bool {
+    let world = &step.after.world;
     let mut replicas = step.before.world.replicas().iter().zip(world.replicas());
     let has_log_grown =
         replicas.any(|(before, after)| after.state.slot_out > before.state.slot_out);
@@ -38,6 +41,68 @@ fn has_just_filled_logs(run: &RunTree) -> bool {
         _ => false,
     };
     has_log_grown && !world.deliverable_messages().any(is_new_decision)
+}
+
+/// Returns `true` if `step`, the last step of `run`, makes a replica the first to wait behind a gap:
+/// it has learned a decision, but lacks the decision of an earlier slot.
+///
+/// The gap counts only if several commands have been in flight since the later slot came into use.
+/// With one command at a time, the replica is merely catching up.
+fn opens_gap(run: &RunTree, step: &Step) -> bool {
+    let Action::Deliver(Envelope {
+        to: ProcessId::Replica(id),
+        message: Message::Decision { slot, .. },
+        ..
+    }) = step.action
+    else {
+        return false;
+    };
+    let missing = step.after.world.replica_state(id).slot_out;
+    let is_waiting = |replica: &Replica| {
+        replica.slot_out == missing && replica.decisions.keys().next_back() > Some(&missing)
+    };
+    let is_new_gap =
+        missing < slot && !step.before.world.replicas().iter().any(|node| is_waiting(&node.state));
+    let mut since_slot_is_used =
+        states_newest_first(run).take_while(|state| state.history().last_used_slot() >= Some(slot));
+    is_new_gap && since_slot_is_used.any(|state| has_several_commands_in_flight(&state.world))
+}
+
+/// Returns `true` if `leader` has several slots in phase 2, and no proposal for a further slot is
+/// on its way to it. This holds only once for as long as the leader keeps several slots open.
+fn has_just_filled_pipeline(run: &RunTree, leader: LeaderId) -> bool {
+    let has_all_proposals = |world: &World| {
+        !world.deliverable_messages().any(|envelope| match envelope.message {
+            Message::Propose { slot, .. } if envelope.to == leader.into() => {
+                !world.leader_state(leader).proposals.contains_key(&slot)
+            }
+            _ => false,
+        })
+    };
+    let worlds = states_newest_first(run).map(|state| &state.world);
+    let mut pipelining = worlds.take_while(|world| is_pipelining(world, leader));
+    pipelining.next().is_some_and(has_all_proposals) && !pipelining.any(has_all_proposals)
+}
+
+/// Returns `true` if `leader` is active, and has several slots in phase 2 whose decisions no
+/// replica knows.
+fn is_pipelining(world: &World, leader: LeaderId) -> bool {
+    let leader = world.leader_state(leader);
+    let first_unperformed = PValue::range_for_slot(world.most_advanced_replica().slot_out);
+    let commanders = leader.commanders.range(*first_unperformed.start()..);
+    let mut open = commanders.filter(|(pvalue, _)| {
+        pvalue.ballot == leader.ballot_num && !world.is_decided_at_a_replica(pvalue.slot)
+    });
+    leader.active && open.nth(1).is_some() && has_several_commands_in_flight(world)
+}
+
+/// Returns `true` if the clients are waiting for the responses to more than one command.
+fn has_several_commands_in_flight(world: &World) -> bool {
+    world.clients().iter().map(|client| client.state.pending.len()).sum::<usize>() > 1
+}
+
+fn states_newest_first(run: &RunTree) -> impl Iterator<Item = &State> {
+    run.past_steps_newest_first().map(|(_, step)| &step.after)
 }
 
 /// Returns `true` if the last step is a fault or a repair, or changes an option such as a bug.
