@@ -78,7 +78,9 @@ fn jump_targets_follow_the_current_branch() {
                 JumpTargetKind::Chosen(pvalue) => {
                     format!("{} chosen {}", target.step, pvalue.command)
                 }
+                JumpTargetKind::Win(ballot) => format!("{} win {ballot}", target.step),
                 JumpTargetKind::Crash(machine) => format!("{} crash {machine}", target.step),
+                JumpTargetKind::Restart(machine) => format!("{} restart {machine}", target.step),
                 kind => format!("{} {kind:?}", target.step),
             })
             .collect()
@@ -88,12 +90,13 @@ fn jump_targets_follow_the_current_branch() {
          deliver C0>R0, deliver R0>L0, deliver L0>A0, deliver L0>A1, crash A0, restart A0",
     );
     let end = run.current_node_id();
-    let first_branch = ["1 election 0.0", "10 chosen A", "11 crash A0"];
+    let first_branch =
+        ["1 election 0.0", "5 win 0.0", "10 chosen A", "11 crash A0", "12 restart A0"];
     run.jump_to_step(9);
     assert_eq!(targets(&run), first_branch);
     assert_eq!(run.quorum_completing_votes().count(), 0);
     apply_all(&mut run, "partition L0 | A1");
-    assert_eq!(targets(&run), ["1 election 0.0", "10 NetworkFault"]);
+    assert_eq!(targets(&run), ["1 election 0.0", "5 win 0.0", "10 NetworkFault"]);
     run.jump(end);
     assert_eq!(targets(&run), first_branch);
     assert_eq!(run.quorum_completing_votes().count(), 1);

@@ -105,7 +105,7 @@ fn undoing_a_fault_says_so_but_going_back_over_a_step_does_not() {
 
 #[test]
 fn home_stops_after_the_option_changes_that_open_a_run() {
-    for rewind in ["home", "<", "j enter"] {
+    for rewind in ["home", "<", "j s t a r t enter"] {
         let mut tui = sandbox();
         tui.press("! enter >").press(rewind);
         assert_eq!(tui.step_number(), 1, "{rewind}");

@@ -1,8 +1,10 @@
 //! The list of places that `j` jumps to: the pages of a lesson, or the events and branches of a
 //! run.
 
+use itertools::chain;
+
 use super::saved_run_entry;
-use crate::engine::narration::{ViewOptions, summarize_step};
+use crate::engine::narration::{Milestone, ViewOptions, summarize_step};
 use crate::engine::timeline::{JumpTarget, JumpTargetKind, RunTree};
 use crate::engine::wording::format_count;
 use crate::lesson::LessonFrame;
@@ -16,13 +18,16 @@ use crate::tui::app::workspace::Workspace;
 
 /// Maximum number of other runs in the list.
 const MAX_OTHER_RUNS: usize = 200;
+/// How many wins and preemptions are listed on each side of the current step. The others appear
+/// only when the user searches for them, because a duel has hundreds.
+const NEARBY_ELECTION_RESULTS: usize = 12;
 
 pub(crate) fn jump_picker(session: &Session, workspace: &Workspace) -> Picker {
     let play = match session.mode() {
         Mode::FreePlay(play) => play,
         Mode::Guided(guide) => return page_picker(guide),
     };
-    let mut entries = event_entries(play);
+    let (mut entries, selected) = event_entries(play);
     entries.extend(caption_entries(play.run()));
     entries.extend(branch_entries(play.view(), play.run()));
     if !session.is_experiment() {
@@ -32,6 +37,7 @@ pub(crate) fn jump_picker(session: &Session, workspace: &Workspace) -> Picker {
     Picker::new("Jump to a step number or event", entries)
         .with_entry_from_typed_text(entry_for_step_number)
         .with_filtering_enabled()
+        .with_selected(selected)
 }
 
 fn page_picker(guide: &Guide) -> Picker {
@@ -71,19 +77,33 @@ fn other_runs<'a>(
 }
 
 /// Returns entries for the start of the run and for the current branch's events, such as crashes.
-fn event_entries(play: &FreePlay) -> Vec<PickerEntry> {
-    let start = play.home_step();
-    let mut events = vec![(start, "Start".to_owned())];
-    for target in play.run().jump_targets().iter().filter(|target| target.step > start) {
-        events.push((target.step, describe_target(play.view(), target)));
-    }
-    events.sort_by_key(|(step, _)| *step);
-    let entry = |(step, label)| {
+/// Also returns the row of the latest event up to the current step.
+fn event_entries(play: &FreePlay) -> (Vec<PickerEntry>, usize) {
+    let (start, now) = (play.home_step(), play.run().step_number());
+    let mut targets = play.run().jump_targets();
+    targets.retain(|target| target.step > start);
+    let is_result = |target: &JumpTarget| {
+        matches!(target.kind, JumpTargetKind::Win(_) | JumpTargetKind::Preemption(_))
+    };
+    let results: Vec<_> = targets.iter().copied().filter(is_result).collect();
+    let (past, ahead) = results.split_at(results.partition_point(|result| result.step <= now));
+    let nearby: Vec<_> = chain(
+        past.iter().rev().take(NEARBY_ELECTION_RESULTS),
+        ahead.iter().take(NEARBY_ELECTION_RESULTS),
+    )
+    .collect();
+    let is_listed = |target: &JumpTarget| !is_result(target) || nearby.contains(&target);
+    let entry = |step, label| {
         PickerEntry::new(label, AppCommand::GoToStep(step))
             .with_group("This branch")
             .with_status(format!("step {step}"))
     };
-    events.into_iter().map(entry).collect()
+    let events = targets.iter().map(|target| {
+        let event = entry(target.step, describe_target(play.view(), target));
+        if is_listed(target) { event } else { event.search_only() }
+    });
+    let row = targets.iter().filter(|target| target.step <= now && is_listed(target)).count();
+    (chain([entry(start, "Start".to_owned())], events).collect(), row)
 }
 
 /// Returns an entry for each caption, on any branch.
@@ -110,11 +130,14 @@ fn branch_entries(view: &ViewOptions, run: &RunTree) -> impl Iterator<Item = Pic
 fn describe_target(view: &ViewOptions, target: &JumpTarget) -> String {
     match &target.kind {
         JumpTargetKind::Election(ballot) => format!("Election for {ballot}"),
+        JumpTargetKind::Win(ballot) => format!("{} wins with ballot {ballot}", ballot.leader),
+        JumpTargetKind::Preemption(ballot) => Milestone::Preempted(*ballot).describe(view),
         JumpTargetKind::Chosen(vote) => {
             let command = view.command_name(vote.command);
             format!("Slot {}: {command} is chosen", vote.slot)
         }
         JumpTargetKind::Crash(machine) => format!("{machine} crashes"),
+        JumpTargetKind::Restart(machine) => format!("{machine} restarts"),
         JumpTargetKind::NetworkFault => "Network fault".to_owned(),
         JumpTargetKind::Violation => "Invariant violation".to_owned(),
     }
