@@ -235,7 +235,7 @@ fn narrow_key_bar_offers_to_preempt_an_active_leader() {
     let mut tui = sandbox();
     tui.shows("[c] crash").does_not_show("[p] preempt");
     tui.press(">").shows("[p] preempt").does_not_show("[c] crash");
-    tui.press("c L 1").resize(120, 36).shows("[c] crash  [p] preempt");
+    tui.press("c L 1").resize(120, 36).shows("[c] crash  [s] submit  [p] preempt");
 }
 
 #[test]

@@ -107,14 +107,14 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
         hints.push(KeyHint::labeled(AppCommand::Timed, "untimed"));
     }
     hints.push(KeyHint::new(Menu::Faults));
-    // At 80 columns, only one of "preempt", "crash" and "elect" fits, so their order matters.
+    // Only one of "preempt" and "crash" fits at 80 columns, and "submit" joins it at 100.
     let world = play.run().world();
     let can_preempt = world.leaders().iter().any(|leader| {
         leader.up && leader.state.active && pick_rival(world, leader.state.id).is_ok()
     });
-    let targeted_commands =
-        if can_preempt { [&PREEMPT, &CRASH, &ELECT] } else { [&CRASH, &PREEMPT, &ELECT] };
-    hints.extend(targeted_commands.map(Menu::Target).map(KeyHint::new));
+    let faults = if can_preempt { [&PREEMPT, &CRASH] } else { [&CRASH, &PREEMPT] };
+    let [first, second] = faults.map(Menu::Target);
+    hints.extend([first, Menu::Submit, second, Menu::Target(&ELECT)].map(KeyHint::new));
     if play.is_timed() {
         let can_advance = play.next_action().is_some() && !is_timed_run_stuck_for_good(play.run());
         hints.push(KeyHint::labeled(Move::NextMilestone, "milestone").available_if(can_advance));
@@ -126,8 +126,7 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
         hints.push(KeyHint::new(AppCommand::Timed));
     }
     hints.push(KeyHint::new(Move::StartOver));
-    let menus =
-        [Menu::Submit, Menu::Options, Menu::Caption, Menu::Save, Menu::Jump, Menu::CommandLine];
+    let menus = [Menu::Options, Menu::Caption, Menu::Save, Menu::Jump, Menu::CommandLine];
     hints.extend(menus.map(KeyHint::new));
     hints
 }

@@ -65,7 +65,7 @@ pub(crate) fn draw(
         area = area.centered(Max(width.max(MAX_SLIDE_SIZE.width)), Max(MAX_SLIDE_SIZE.height));
     }
     let has_narration = scene.narration.iter().any(|line| scene.narration_style.shows(line));
-    let narration_rows = match scene.text_placement {
+    let mut narration_rows = match scene.text_placement {
         Some(_) if is_diagram_cramped && !has_narration => 0,
         Some(_) => 1 + u16::from(scene.narration_style == NarrationStyle::Labeled),
         None => 2 + u16::from(area.height >= MIN_HEIGHT_FOR_LONG_NARRATION),
@@ -80,6 +80,11 @@ pub(crate) fn draw(
         let column;
         [main, column] = Layout::horizontal([Fill(1), Length(width)]).areas(main);
         screen.draw_side_column(column, buf, state);
+    }
+    // Below a cluster without a page's text, a long note may continue in the margin.
+    if scene.text_placement.is_none() {
+        main.height += margin;
+        narration_rows += margin;
     }
     let narration = screen.draw_main_area(narration_rows, area.height, main, buf, state);
     if let Some(votes) = app.unreachable_votes() {
