@@ -28,6 +28,7 @@ mod rival_commands;
 mod safety_and_progress;
 mod sandbox;
 mod saved_runs;
+mod several_commands;
 mod simplifications;
 mod slides;
 mod suggested_steps;
