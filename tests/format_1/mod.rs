@@ -11,11 +11,13 @@
 //! | `facts/` | The [facts] that commit b59cd49e found in each of those files |
 //! | `4d115ab0/` | What [that release](release_4d115ab0) added to the format |
 //! | `19afc94e/` | What [that release](release_19afc94e) added |
+//! | `432653d4/` | What [that release](release_432653d4) added |
 //!
 //! `web/tests/format_1.rs` checks the web page's files.
 
 mod facts;
 mod release_19afc94e;
+mod release_432653d4;
 mod release_4d115ab0;
 
 use std::fs;
@@ -31,6 +33,23 @@ use crate::common::screen::Tui;
 
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/format_1")
+}
+
+fn read(path: &str) -> String {
+    fs::read_to_string(folder().join(path)).unwrap()
+}
+
+/// Asserts that opening `lesson_file` leaves the `progress.ron` of `release` unchanged, and that the
+/// result is that release's `result.txt`.
+fn assert_opens_unchanged(release: &str, lesson_file: &str) {
+    let progress = LessonProgress::parse("", &read(&format!("{release}/progress.ron"))).unwrap();
+    let mut tui = Tui::home(vec![progress.clone()]);
+    tui.app.open_file_contents("lesson.ron", &read(lesson_file)).unwrap();
+    tui.does_not_show("has changed");
+    let lesson = &tui.frame().lesson;
+    let saved = tui.app.workspace().library().lesson_progress(lesson).unwrap();
+    assert_eq!(*saved, progress);
+    assert_eq!(saved.result_report(lesson), read(&format!("{release}/result.txt")));
 }
 
 /// Returns the name and the text of each `.ron` file in `subfolder`, sorted by name.

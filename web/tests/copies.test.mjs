@@ -8,7 +8,9 @@ import { dropLesson, gridText, open, openBeside, press, site, waitForText } from
 import { LESSON, PAGE_FILE } from "./common.mjs"
 
 const PROGRESS = "paxoscope/1/progress/roles"
-const OLDER_STORAGE = JSON.parse(readFileSync(new URL("../../tests/format_1/4d115ab0/page-storage.json", import.meta.url)))
+const frozen = name => JSON.parse(readFileSync(new URL(`../../tests/format_1/${name}`, import.meta.url)))
+const OLDER_STORAGE = frozen("4d115ab0/page-storage.json")
+const OLDER_COPIES = frozen("432653d4/page-copies.json")
 
 const logOut = page => openBeside(page, "logout")
 const storedEntries = page => page.evaluate(() =>
@@ -102,6 +104,28 @@ test("what an older page has stored is protected after one visit", async () => {
   await page.close()
   await logOut(page)
   assert.deepEqual(await storedEntries(await visit(page, "")), before)
+})
+
+test("the copies that an earlier release has made are put back", async () => {
+  const page = await open("")
+  await page.goto(`${site.url}other`)
+  await page.evaluate(async ({ database, version, store, keyPath, records }) => {
+    localStorage.clear()
+    await new Promise(resolve => { indexedDB.deleteDatabase(database).onsuccess = resolve })
+    const request = indexedDB.open(database, version)
+    request.onupgradeneeded = () => {
+      const copies = request.result.createObjectStore(store, { keyPath })
+      for (const record of records) copies.put(record)
+    }
+    await new Promise(resolve => { request.onsuccess = resolve })
+    request.result.close()
+  }, OLDER_COPIES)
+  const home = await visit(page, "")
+  const expected = OLDER_COPIES.records.map(({ key, text }) => [`paxoscope/1/${key}`, text])
+  assert.deepEqual(await storedEntries(home), Object.fromEntries(expected))
+  await press(home, "2")
+  await waitForText(home, "A1 crashes")
+  assert.deepEqual(await answeredPages(page), [6])
 })
 
 test("two tabs share their answers after a logout", async () => {
