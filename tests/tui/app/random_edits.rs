@@ -123,7 +123,10 @@ fn edit_at_random(pages: &mut Vec<Draft>, rng: &mut Rng) -> (Edit, u64) {
             let copy = Draft { id: unique, title: format!("Copy {unique}"), ..page.clone() };
             pages.insert(other, copy);
         }
-        (Edit::Insert, _) => pages.insert(other, Draft::random(rng)),
+        (Edit::Insert, _) => {
+            pages.insert(other, Draft::random(rng));
+            return (edit, pages[other].id);
+        }
         (Edit::Remove, _) => _ = pages.remove(index),
     }
     (edit, id)
@@ -302,7 +305,13 @@ fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick
         let mut students = [with_other_picks(&pages, first.clone()), first];
         for _ in 0..10 {
             let old_lines = lines(&pages, &students[0]);
+            let asks_in_singular = |pages: &[Draft]| {
+                pages.iter().map(|page| page.ask.replace("leaders", "leader")).collect_vec()
+            };
+            let old_asks = asks_in_singular(&pages);
             let (edit, edited_page) = edit_at_random(&mut pages, &mut rng);
+            // A new `ask` may differ from the old one only by a typo, as "leaders" does from "leader".
+            let is_typo = edit == Edit::ReplaceAsk && asks_in_singular(&pages) == old_asks;
             students = students.map(|progress| opened(&versions(&pages)[0], &progress));
             let [new_lines, other_picks] = students.each_ref().map(|work| lines(&pages, work));
             let skipped = lines(&pages, &LessonProgress::default());
@@ -313,6 +322,7 @@ fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick
                 let old = old_lines.get(id).filter(|[outcome, ..]| outcome != "skipped");
                 // A page that is not edited gets a new version if it gains or loses a twin.
                 let may_move = *id != edited_page
+                    || is_typo
                     || matches!(edit, Edit::Typos | Edit::Copy | Edit::HideOrShow)
                     || edit == Edit::MoveKey && [RIGHT, WRONG].contains(&outcome.as_str());
                 let is_expected = match old {
