@@ -6,10 +6,15 @@ use itertools::Itertools;
 use super::FirstAnswer;
 use super::exercise::{ExerciseContents, ExerciseKind};
 use super::similarity::Phrase;
+use crate::lesson::format::strip_inline_markdown;
+
+fn phrase_of(choice: &str) -> Phrase {
+    Phrase::new(&strip_inline_markdown(choice))
+}
 
 /// The choices of one version of a question. A task has none.
 pub(super) struct Choices<'a> {
-    all: Vec<(&'a str, Phrase<'a>)>,
+    all: Vec<(&'a str, Phrase)>,
     /// The right choice. In older progress, it is known only if the student has picked it.
     key: Option<&'a str>,
     /// The student's pick, if it was wrong and the key is unknown.
@@ -21,7 +26,7 @@ impl<'a> Choices<'a> {
     pub(super) fn new(contents: &'a ExerciseContents, answer: Option<&FirstAnswer>) -> Self {
         let all = match &contents.kind {
             ExerciseKind::Question { choices, .. } => {
-                choices.iter().map(|text| (text.as_str(), Phrase::new(&[text]))).collect()
+                choices.iter().map(|text| (text.as_str(), phrase_of(text))).collect()
             }
             ExerciseKind::Task { .. } => Vec::new(),
         };
@@ -42,7 +47,7 @@ impl<'a> Choices<'a> {
     fn closest_to(&self, text: &str) -> Option<&'a str> {
         let same = self.all.iter().map(|&(other, _)| other).find(|other| *other == text);
         same.or_else(|| {
-            let phrase = Phrase::new(&[text]);
+            let phrase = phrase_of(text);
             let with_typos = self.all.iter().filter_map(|(other, other_phrase)| {
                 Some((*other, other_phrase.count_typos(&phrase)?))
             });

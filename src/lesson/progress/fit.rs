@@ -8,8 +8,9 @@
 //! | What it asks | Its `say`, its `ask` and its own setup | Its `solution` and its own setup |
 //! | What counts as right | The right choice | The goal |
 //!
-//! Correcting a [typo](Phrase::count_typos) is no change. An edit to the actions of an earlier page
-//! changes what is asked only if what counts as right has changed too.
+//! Correcting a [typo](Phrase::count_typos) is no change, and neither is formatting a text with
+//! Markdown. An edit to the actions of an earlier page changes what is asked only if what counts as
+//! right has changed too.
 
 use std::cmp::Reverse;
 
@@ -19,6 +20,7 @@ use super::FirstAnswer;
 use super::choices::Choices;
 use super::exercise::{ExerciseContents, ExerciseKind, joined_actions};
 use super::similarity::{Phrase, Vocabulary};
+use crate::lesson::format::strip_markdown;
 
 /// The percentage of its words that an exercise must keep if what it asks is changed, or if all its
 /// choices are. Otherwise the author has replaced the exercise.
@@ -40,9 +42,9 @@ struct Fit {
 /// One version of an exercise, prepared for comparison with many others.
 pub(super) struct Candidate<'a> {
     contents: &'a ExerciseContents,
-    title: Phrase<'a>,
+    title: Phrase,
     /// A question's `say` and `ask`. This is empty for a task.
-    question: Phrase<'a>,
+    question: Phrase,
     /// The page's own setup, and a task's solution.
     actions: [String; 2],
     pub(super) choices: Choices<'a>,
@@ -58,14 +60,16 @@ impl<'a> Candidate<'a> {
         answer: Option<&FirstAnswer>,
     ) -> Self {
         let (question, solution) = match &contents.kind {
-            ExerciseKind::Question { ask, .. } => (Phrase::new(&[&contents.say, ask]), &[][..]),
-            ExerciseKind::Task { solution, .. } => (Phrase::new(&[]), &solution[..]),
+            ExerciseKind::Question { ask, .. } => {
+                (format!("{} {}", strip_markdown(&contents.say), strip_markdown(ask)), &[][..])
+            }
+            ExerciseKind::Task { solution, .. } => (String::new(), &solution[..]),
         };
         let join = |lines: &[String]| joined_actions(lines.iter().map(String::as_str));
         Self {
             contents,
-            title: Phrase::new(&[title]),
-            question,
+            title: Phrase::new(title),
+            question: Phrase::new(&question),
             actions: [join(&contents.setup), join(solution)],
             choices: Choices::new(contents, answer),
             title_words: Vocabulary::new([title]),
@@ -77,7 +81,8 @@ impl<'a> Candidate<'a> {
     /// choice is right. The titles are compared only if one of the versions `has_twin`.
     pub(super) fn poses_same_problem(&self, new: &Candidate<'_>, has_twin: bool) -> bool {
         use ExerciseKind::{Question, Task};
-        let is_same = |old, new| Phrase::new(&[old]).count_typos(&Phrase::new(&[new])).is_some();
+        let phrase = |markdown| Phrase::new(&strip_markdown(markdown));
+        let is_same = |old, new| phrase(old).count_typos(&phrase(new)).is_some();
         let asks_same = match (&self.contents.kind, &new.contents.kind) {
             (Question { ask, .. }, Question { ask: new_ask, .. }) => is_same(ask, new_ask),
             (Task { goal, .. }, Task { goal: new_goal, .. }) => goal == new_goal,

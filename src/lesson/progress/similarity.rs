@@ -33,32 +33,40 @@ fn can_have_typo(word: &str) -> bool {
         && !word.contains(|char: char| char.is_numeric() || is_wide(char))
 }
 
+/// Returns `true` if the two words differ by a [typo](Phrase::count_typos).
+fn is_typo(old: &str, new: &str) -> bool {
+    let initial = |word: &str| word.chars().take(1).flat_map(char::to_lowercase).collect_vec();
+    strsim::osa_distance(old, new) == 1 && initial(old) == initial(new)
+}
+
 /// A text without its whitespace, and without the punctuation that follows a word.
-pub(super) struct Phrase<'a> {
+pub(super) struct Phrase {
     characters: String,
     /// The words that [can have a typo](can_have_typo).
-    long_words: Vec<&'a str>,
+    long_words: Vec<String>,
     /// What no typo can change: the symbols, such as `<`, and the other words in their places.
     outline: String,
 }
 
-impl<'a> Phrase<'a> {
-    /// Joins `texts` into one phrase.
-    pub(super) fn new(texts: &[&'a str]) -> Self {
-        let pieces = texts.iter().flat_map(|text| text.split_whitespace());
-        let characters: String = pieces.map(without_final_punctuation).collect();
-        let words = || texts.iter().copied().flat_map(words_in);
-        let short_words = words().map(|word| if can_have_typo(word) { "" } else { word }).join(" ");
+impl Phrase {
+    /// Prepares the plain `text` for comparison.
+    pub(super) fn new(text: &str) -> Self {
+        let characters: String = text.split_whitespace().map(without_final_punctuation).collect();
+        let short_words =
+            words_in(text).map(|word| if can_have_typo(word) { "" } else { word }).join(" ");
         Self {
             outline: short_words + &characters.replace(char::is_alphanumeric, ""),
-            long_words: words().filter(|word| can_have_typo(word)).collect(),
+            long_words: words_in(text).filter(|word| can_have_typo(word)).map_into().collect(),
             characters,
         }
     }
 
-    /// Returns the number of typos by which the phrases differ, or `None` if they differ by more. A
-    /// typo adds, removes or replaces one letter of a word, or swaps two neighboring letters.
-    pub(super) fn count_typos(&self, other: &Phrase<'_>) -> Option<usize> {
+    /// Returns the number of typos by which the phrases differ, or `None` if they differ by more.
+    ///
+    /// A typo adds, removes or replaces one letter of a word, or swaps two neighboring letters. It
+    /// keeps the word's first letter, apart from its case, because a prefix can reverse the meaning,
+    /// as in "asynchronous".
+    pub(super) fn count_typos(&self, other: &Self) -> Option<usize> {
         if self.characters == other.characters {
             return Some(0);
         }
@@ -66,9 +74,7 @@ impl<'a> Phrase<'a> {
             return None;
         }
         let mut changed = zip(&self.long_words, &other.long_words).filter(|(old, new)| old != new);
-        changed.try_fold(0, |count, (old, new)| {
-            (strsim::osa_distance(old, new) == 1).then_some(count + 1)
-        })
+        changed.try_fold(0, |count, (old, new)| is_typo(old, new).then_some(count + 1))
     }
 }
 

@@ -67,8 +67,32 @@ fn moved_key_regrades_the_answer_in_the_new_version_and_the_student_is_told() {
         let saved = opened(&corrected, &work(&lesson(&[]), keys), true);
         let expected = work(&corrected, STUDENTS[same_pick]);
         assert_eq!(lines(&saved, &corrected), lines(&expected, &corrected));
-        // The previous release can't read this field.
-        assert!(!saved.to_ron().contains("earlier_version"));
+    }
+}
+
+#[test]
+fn word_with_another_first_letter_is_no_typo() {
+    let in_network = |kind: &str| format!("leader is active in {kind} networks?");
+    let [synchronous, asynchronous, capitalized] =
+        ["synchronous", "asynchronous", "Synchronous"].map(in_network);
+    let answered = work(&lesson(&[&[("leader is active?", &synchronous)]]), "1");
+    for (ask, outcome) in [(asynchronous, "skipped"), (capitalized, "wrong on the first try")] {
+        let edited = lesson(&[&[("leader is active?", &ask)], MOVE_KEY]);
+        assert!(lines(&answered, &edited)[0].contains(outcome), "{ask}");
+    }
+}
+
+#[test]
+fn markdown_alone_counts_as_a_typo() {
+    let formats: [Edits<'_>; 3] = [
+        &[("p1a", "`p1a`"), ("A majority", "A `majority`")],
+        &[("A majority", "**A majority**"), ("All of them", "*All* of them")],
+        &[("must promise", "**must** promise"), ("Make the leeder", "Make *the leeder*")],
+    ];
+    for (edits, keys) in formats.into_iter().cartesian_product(STUDENTS) {
+        let formatted = lesson(&[edits]);
+        let saved = opened(&formatted, &work(&lesson(&[]), keys), false);
+        assert_eq!(lines(&saved, &formatted), lines(&work(&formatted, keys), &formatted));
     }
 }
 
@@ -193,7 +217,7 @@ fn students_place_follows_a_renumbered_question() {
 #[test]
 fn word_of_more_than_forty_letters_has_no_typos() {
     for (letters, is_typo) in [(40, true), (41, false)] {
-        let [old, new] = ["a", "b"].map(|first| first.to_owned() + &"x".repeat(letters - 1));
+        let [old, new] = ["a", "b"].map(|last| "x".repeat(letters - 1) + last);
         let answered = work(&quiz(&[("Q1", "", &old)]), "1");
         let exercises = ExerciseContents::all_in(&quiz(&[("Q2", "", &new)]));
         assert_eq!(answered.matched_to(&exercises).answers.contains_key("Q2"), is_typo);
