@@ -62,7 +62,8 @@ pub struct MatchedProgress {
     pub questions_with_new_key: Vec<String>,
     /// The titles of the work that has just been set aside.
     unpaired_titles: Vec<String>,
-    has_new_exercise: bool,
+    /// The titles of the exercises that are paired with none of the previous version.
+    new_titles: Vec<String>,
 }
 
 impl MatchedProgress {
@@ -81,7 +82,11 @@ impl MatchedProgress {
         let mut matched = Self {
             questions_with_new_key: Vec::new(),
             unpaired_titles: just_set_aside.map(|work| work.title.clone()).collect(),
-            has_new_exercise: pairs.len() < exercises.len(),
+            new_titles: exercises
+                .keys()
+                .filter(|title| !pairs.contains_key(title))
+                .cloned()
+                .collect(),
             progress: LessonProgress {
                 lesson: saved.lesson.clone(),
                 page: page.unwrap_or(&saved.page).clone(),
@@ -100,13 +105,19 @@ impl MatchedProgress {
         matched
     }
 
-    /// Returns `true` if work has just been set aside, and `lesson` has a new exercise that may
-    /// have taken the place of that work's exercise.
-    pub fn has_work_in_replaced_exercise(&self, lesson: &Lesson) -> bool {
+    /// Returns the titles of the new exercises that may have replaced an exercise whose work has
+    /// just been set aside. If each such exercise has kept its title, only those titles are returned.
+    pub fn replacements(&self, lesson: &Lesson) -> Vec<String> {
         let is_hidden = |title: &String| {
             lesson.pages.iter().any(|page| page.hidden && page.title.as_str() == title)
         };
-        self.has_new_exercise && !self.unpaired_titles.iter().all(is_hidden)
+        let mut replaced = self.unpaired_titles.clone();
+        replaced.retain(|title| !is_hidden(title));
+        if replaced.iter().all(|title| self.new_titles.contains(title)) {
+            replaced
+        } else {
+            self.new_titles.clone()
+        }
     }
 
     /// Gives `work` to the exercise `title`, and decides which version it counts for.

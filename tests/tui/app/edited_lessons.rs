@@ -429,15 +429,26 @@ fn student_is_told_once_if_an_exercise_needs_a_new_answer() {
     let question = &WEEK_5[WEEK_5.find("Page(").unwrap()..WEEK_5.rfind("Page(").unwrap()];
     let hide_task: Edits<'_> = &[(r#""Ellect L0","#, r#""Ellect L0", hidden: true,"#)];
     let remove_question: Edits<'_> = &[(question, "")];
-    for (edits, has_notice) in [
-        (OTHER_QUESTION, true),
-        (OTHER_TASK, true),
-        (FIX_TITLES, false),
-        (hide_task, false),
-        (remove_question, false),
+    let added = question.replace("How many promisses?", "Added").replace("must promise", "vote");
+    let with_added = format!("{added}{question}");
+    let add_question: Edits<'_> = &[(question, &with_added)];
+    for (edits, notice) in [
+        (OTHER_QUESTION.to_vec(), Some(r#""How many promisses?" needs a new answer."#)),
+        ([add_question, OTHER_TASK].concat(), Some(r#""Ellect L0" needs a new answer."#)),
+        ([OTHER_TASK, &[("Ellect L0", "Ask")]].concat(), Some(r#""Ask" needs a new answer."#)),
+        (
+            [OTHER_QUESTION, OTHER_TASK].concat(),
+            Some(r#""Ellect L0" and "How many promisses?" need a new answer."#),
+        ),
+        (FIX_TITLES.to_vec(), None),
+        (hide_task.to_vec(), None),
+        (remove_question.to_vec(), None),
     ] {
+        let edits = &edits[..];
         let mut tui = open(&week_5(edits), &finished_week_5());
-        assert_eq!(tui.text().contains("need a new answer"), has_notice, "{edits:?}");
+        let effects =
+            tui.app.notice().and_then(|text| text.strip_prefix("The lesson has changed. "));
+        assert_eq!(effects, notice, "{edits:?}");
         let saved = tui.press("end").saved_progress();
         open(&week_5(edits), &saved).does_not_show("has changed");
     }

@@ -38,8 +38,8 @@ pub(super) struct StudentWork {
     outdated_attempts: BTreeSet<SavedAttempt>,
     /// The titles of the pages whose work became outdated when the lesson was opened.
     newly_outdated_pages: BTreeSet<String>,
-    /// Whether opening the lesson has set aside work because its exercise was replaced.
-    needs_new_answers: bool,
+    /// The titles of the exercises that had replaced a started one when the lesson was opened.
+    replacements: Vec<String>,
     /// The titles of the questions whose right choice had changed when the lesson was opened.
     questions_with_new_key: Vec<String>,
     exercises: ExercisesByTitle,
@@ -68,8 +68,9 @@ impl StudentWork {
                  undone."
             )
         });
+        let verb = if self.replacements.len() == 1 { "needs" } else { "need" };
         let new_answers =
-            self.needs_new_answers.then(|| "Some exercises need a new answer.".to_owned());
+            quoted_list(&self.replacements).map(|titles| format!("{titles} {verb} a new answer."));
         let effects = chain!(new_keys, outdated_steps, new_answers).join(" ");
         (!effects.is_empty()).then(|| format!("The lesson has changed. {effects}"))
     }
@@ -82,7 +83,7 @@ impl StudentWork {
     /// tried again, but never overwrites newer work.
     pub(super) fn restore(&mut self, matched: MatchedProgress) {
         self.clear();
-        self.needs_new_answers = matched.has_work_in_replaced_exercise(&self.frames[0].lesson);
+        self.replacements = matched.replacements(&self.frames[0].lesson);
         self.questions_with_new_key = matched.questions_with_new_key;
         let saved = matched.progress;
         self.set_aside = saved.set_aside;
