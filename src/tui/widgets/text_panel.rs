@@ -224,9 +224,11 @@ pub(super) fn draw_text_only_page(
     draw_prose(&text.markdown, body.centered_horizontally(Constraint::Length(widest)), 0, buf)
 }
 
-/// Draws the text and its explanation at the top of `area`, and the choices at the bottom. If there
-/// are too few rows, the area for the choices shrinks first, because the user can scroll through
-/// the choices with ↑ and ↓.
+/// Draws the text and its explanation at the top of `area`, and the choices at the bottom.
+///
+/// If there are too few rows, an exercise's `say` is cut first, because the student can't go on
+/// without the question, its choices or a hint. The area for the choices shrinks next, because the
+/// user can scroll through the choices with ↑ and ↓.
 pub(super) fn draw_text_and_choices(
     text: &TextPanel,
     banner_width: u16,
@@ -235,32 +237,39 @@ pub(super) fn draw_text_and_choices(
     clicks: &mut ClickAreas,
 ) -> bool {
     let mut rows = rows_above_choices(text, area.width, banner_width);
+    let is_whole = text_and_choices_height(text, area.width) <= area.height;
+    let has_ask_or_explanation = !text.ask.is_empty() || !text.explanation.is_empty();
+    if !is_whole && has_ask_or_explanation {
+        rows = with_say_cut(rows, text, area, banner_width);
+    }
     let rows_left = area.height.saturating_sub(u16::try_from(rows.len()).unwrap_or(u16::MAX));
     let height = choices_height(&text.choices, area.width).min(rows_left.max(MIN_CHOICE_ROWS));
     let [text_area, choices_area] =
         Layout::vertical([Constraint::Fill(1), Constraint::Length(height)]).areas(area);
-    if rows.len() > text_area.height.into() && !text.ask.is_empty() {
-        rows = with_text_cut_before_ask(rows, text, text_area, banner_width);
-    }
     draw_rows(rows, text_area, buf);
     draw_choices(&text.choices, choices_area, buf, clicks);
-    text_and_choices_height(text, area.width) <= area.height
+    is_whole
 }
 
-/// Shortens the `rows` of a question, which don't fit in `area`. The text before the question is
-/// cut first, because the choices make no sense without the question.
-fn with_text_cut_before_ask(
+/// Cuts the `say` at the start of `rows`, so that the rest of `text` and its choices fit in `area`.
+/// A warning marks the cut, unless its row would leave no room for any choice.
+fn with_say_cut(
     mut rows: Vec<Line<'static>>,
     text: &TextPanel,
     area: Rect,
     banner_width: u16,
 ) -> Vec<Line<'static>> {
-    let only_ask = TextPanel { markdown: text.ask.clone(), ..text.clone() };
-    let last_rows = rows_above_choices(&only_ask, area.width, banner_width);
-    let Some(room) = usize::from(area.height).checked_sub(last_rows.len() + 1) else {
+    let without_say = TextPanel { markdown: text.ask.clone(), ..text.clone() };
+    let last_rows = rows_above_choices(&without_say, area.width, banner_width);
+    if rows.len() <= last_rows.len() {
+        return rows;
+    }
+    let spare_rows = usize::from(area.height).saturating_sub(last_rows.len());
+    let choice_rows = choices_height(&text.choices, area.width);
+    if spare_rows <= choice_rows.min(MIN_CHOICE_ROWS).into() {
         return last_rows;
-    };
-    rows.truncate(room);
+    }
+    rows.truncate(spare_rows.saturating_sub(usize::from(choice_rows) + 1));
     chain!(rows, [Line::styled(TEXT_IS_TOO_LONG, FAULT)], last_rows).collect()
 }
 

@@ -82,19 +82,35 @@ fn text_and_choices_that_do_not_fit_are_marked() {
 }
 
 #[test]
-fn long_text_of_a_question_is_cut_before_its_ask_and_its_feedback_are() {
+fn long_text_of_a_question_is_cut_before_its_ask_its_choices_and_its_feedback_are() {
     for (words, show) in iproduct!((10..400).step_by(15), ["", "shows: [],"]) {
         let say = "word ".repeat(words);
         let mut tui = Tui::pages(&format!(
             r#"Page(title: "T", say: "{say}", {show} kind: Question(ask: "Which?", position: 1,
-                right: (text: "A", why: "Yes."), wrong: [(text: "B", why: "Think again.")]))"#
+                right: (text: "A", why: "Yes."),
+                wrong: [(text: "B", why: "Think again."), (text: "C", why: "No.")]))"#
         ));
         for keys in ["", "2"] {
             let text = tui.press(keys).text();
             assert_eq!(text.matches("Which?").count(), 1, "{text}");
+            assert!(text.contains("[3] C"), "{text}");
             assert_eq!(text.contains(CUT_OFF_TEXT), text.matches("word").count() < words, "{text}");
         }
         tui.shows("WRONG").shows("Think again.");
+    }
+}
+
+#[test]
+fn long_text_of_a_task_is_cut_before_its_hint_is() {
+    for (words, size) in iproduct!((10..400).step_by(15), [(80, 24), (100, 30)]) {
+        let say = "word ".repeat(words);
+        let mut tui = Tui::pages(&format!(
+            r#"Page(title: "T", say: "{say}", setup: ["elect L0"],
+                kind: Task(goal: Active("L0"), hints: ["Ask two."], solution: ["phase1 L0 A0 A1"]))"#
+        ));
+        tui.size = size;
+        let text = tui.press("H").shows("Hint: Ask two.").text();
+        assert_eq!(text.contains(CUT_OFF_TEXT), text.matches("word").count() < words, "{text}");
     }
 }
 
