@@ -687,7 +687,12 @@ fn lesson_with_a_comment_in_its_markdown_gets_neither_a_link_nor_an_address() {
         tab.send(Event::Share);
         assert_eq!(tab.response.link, None, "{text}");
         assert!(tab.response.download.is_none());
-        assert!(tab.text().contains("[//]: # (the answer is 3)"), "{}", tab.text());
+        let line = LESSON.lines().position(|line| line.contains(text)).unwrap() + 1;
+        let notice = tab.inner.app().notice().unwrap();
+        assert!(
+            notice.contains(&format!("line {line} ")) && !notice.contains("answer"),
+            "{notice}"
+        );
         assert!(tab.addresses().concat().is_empty());
     }
     // A choice is shown as it was typed, and a note is left out of the link.

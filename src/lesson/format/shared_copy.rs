@@ -5,7 +5,6 @@ use super::lesson::Lesson;
 use super::markdown::first_link_definition;
 use super::page::{MarkdownText, Page};
 use super::tokens::{Token, tokens};
-use crate::engine::syntax::quote_user_input;
 
 const NOTES_FIELD: &str = "notes";
 /// The fields that hold the prose of a page, at any depth. The page's title is not among them,
@@ -34,12 +33,14 @@ pub enum PrivatePartsRemain {
     /// happen if the source used syntax that the parser knows, but our own scanner doesn't.
     #[error("Can't share this lesson until you delete its notes and hidden pages from the file.")]
     NotesOrHiddenPages,
-    /// A text has this link definition. Some authors write comments that way, as in `[//]: # (…)`.
+    /// The text that starts on this line of the file has a link definition. Some authors write
+    /// comments that way, as in `[//]: # (…)`. The error doesn't quote it, because a student may be
+    /// reading.
     #[error(
-        "Can't share this lesson, because a link would reveal a line that the screen hides: {0}. \
-         Delete that line, or move it to the page's `notes`."
+        "Can't share this lesson, because a link would reveal a Markdown comment in the text that \
+         starts on line {0} of its file. Delete the comment, or move it to the page's `notes`."
     )]
-    LinkDefinition(String),
+    LinkDefinition(usize),
 }
 
 /// Returns the source of `lesson` without its comments, and with empty strings in place of the
@@ -63,14 +64,19 @@ pub fn source_for_students(lesson: &Lesson) -> Result<String, PrivatePartsRemain
 fn without_private_parts(lesson: &Lesson) -> Result<String, PrivatePartsRemain> {
     let mut place = Place::default();
     let mut copy = String::new();
+    let mut next_line = 1;
     for (token, text) in tokens(lesson.source(), 0) {
+        let line = next_line;
+        next_line += text.matches('\n').count();
         match token {
             Token::Comment => continue,
             Token::String(_) if place.is_private_in(lesson) => {
                 copy += "\"\"";
                 continue;
             }
-            Token::String(_) if place.holds_paragraphs() => check_has_no_link_definition(text)?,
+            Token::String(_) if place.holds_paragraphs() && has_link_definition(text) => {
+                return Err(PrivatePartsRemain::LinkDefinition(line));
+            }
             Token::String(_) => {}
             Token::Word => place.last_word = text,
             Token::Other => place.pass_punctuation(text),
@@ -80,13 +86,11 @@ fn without_private_parts(lesson: &Lesson) -> Result<String, PrivatePartsRemain> 
     Ok(copy)
 }
 
-/// Checks the Markdown in `literal`, which is a string as it is written in the lesson's file.
-fn check_has_no_link_definition(literal: &str) -> Result<(), PrivatePartsRemain> {
+/// Returns `true` if the Markdown in `literal` has a link definition. `literal` is a string as it is
+/// written in the lesson's file.
+fn has_link_definition(literal: &str) -> bool {
     let text: MarkdownText = ron::from_str(literal).unwrap_or_default();
-    match first_link_definition(&text).and_then(|start| text[start..].lines().next()) {
-        Some(line) => Err(PrivatePartsRemain::LinkDefinition(quote_user_input(line))),
-        None => Ok(()),
-    }
+    first_link_definition(&text).is_some()
 }
 
 /// The place that a scan of a lesson's source has reached.
