@@ -103,8 +103,8 @@ impl ViewOptions {
     }
 
     /// Returns ways to write `proposals`, from longest to shortest:
-    /// `A for slot 1 and B for slot 2`, `⟨1, A⟩ and ⟨2, B⟩`, and `2 commands up to slot 2`. A
-    /// single proposal has only the first form.
+    /// `A for slot 1 and B for slot 2`, `⟨1, A⟩ and ⟨2, B⟩`, `2 commands for slots 1 and 2`, and
+    /// `2 commands up to slot 2`. A single proposal has only the first form.
     pub(super) fn proposal_lists_longest_first(
         &self,
         proposals: &[(Slot, CommandId)],
@@ -118,6 +118,8 @@ impl ViewOptions {
         if let [_, .., (last_slot, _)] = proposals {
             let count = proposals.len();
             wordings.push(join_with_and(proposals.iter().map(as_tuple)));
+            let slots = slot_list(proposals.iter().map(|&(slot, _)| slot));
+            wordings.push(format!("{count} commands for {slots}"));
             wordings.push(format!("{count} commands up to slot {last_slot}"));
         }
         wordings.into_iter()

@@ -182,7 +182,7 @@ fn long_lists_are_summarized_as_a_count() {
     assert_eq!(default_view().notation(Detail::Full).message(&p1b), "p1b(1.0, 12 pvalues)");
     assert_eq!(
         run.narrate(&default_view(), "deliver A0>L0 p1b; deliver L0>A1 p1a; deliver A1>L0 p1b"),
-        "L0 wins. It must propose 12 commands up to slot 12, as reported."
+        "L0 wins. It must propose 12 commands for slots 1–12, as reported."
     );
 }
 

@@ -219,7 +219,7 @@ fn command_that_is_proposed_for_two_free_slots_is_not_listed_twice() {
 fn takeover_of_many_slots_counts_them() {
     let commands = "put k v; deliver all; ".repeat(9);
     let mut tui = sandbox_after(&format!("elect L0; deliver all; {commands}elect L1"));
-    tui.apply("phase1 L1 A0 A1").shows("9 commands up to slot 9");
+    tui.apply("phase1 L1 A0 A1").shows("9 commands for slots 1–9");
 }
 
 #[test]
