@@ -215,6 +215,11 @@ fn milestone_key_stops_once_at_the_full_pipeline() {
 }
 
 #[test]
+fn repeating_phase_2_for_a_chosen_slot_does_not_fill_the_pipeline() {
+    new_sandbox_after("> > p enter > space space > c L 0 >").shows("sends decision(");
+}
+
+#[test]
 fn milestone_key_stops_at_a_gap_and_the_legend_explains_it() {
     let mut tui = new_sandbox_after(THREE_COMMANDS);
     tui.repeat("space", 18).press("d 4 d 5 d 6");

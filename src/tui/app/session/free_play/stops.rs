@@ -71,7 +71,7 @@ fn opens_gap(run: &RunTree, step: &Step) -> bool {
 /// Returns `true` if `leader` has several slots in phase 2, and no proposal for a further slot is
 /// on its way to it. This holds only once for as long as the leader keeps several slots open.
 fn has_just_filled_pipeline(run: &RunTree, leader: LeaderId) -> bool {
-    let has_all_proposals = |world: &World| {
+    let has_all_proposals = |State { world, .. }: &State| {
         !world.deliverable_messages().any(|envelope| match envelope.message {
             Message::Propose { slot, .. } if envelope.to == leader.into() => {
                 !world.leader_state(leader).proposals.contains_key(&slot)
@@ -79,21 +79,21 @@ fn has_just_filled_pipeline(run: &RunTree, leader: LeaderId) -> bool {
             _ => false,
         })
     };
-    let worlds = states_newest_first(run).map(|state| &state.world);
-    let mut pipelining = worlds.take_while(|world| is_pipelining(world, leader));
+    let mut pipelining = states_newest_first(run).take_while(|state| is_pipelining(state, leader));
     pipelining.next().is_some_and(has_all_proposals) && !pipelining.any(has_all_proposals)
 }
 
-/// Returns `true` if `leader` is active, and has several slots in phase 2 whose decisions no
-/// replica knows.
-fn is_pipelining(world: &World, leader: LeaderId) -> bool {
-    let leader = world.leader_state(leader);
+/// Returns `true` if `leader` is active, and has several slots in phase 2 for which nothing is
+/// chosen yet. Phase 2 for a chosen slot is only a repetition, as after every takeover.
+fn is_pipelining(state: &State, leader: LeaderId) -> bool {
+    let (world, leader) = (&state.world, state.world.leader_state(leader));
     let first_unperformed = PValue::range_for_slot(world.most_advanced_replica().slot_out);
     let commanders = leader.commanders.range(*first_unperformed.start()..);
     let mut open = commanders.filter(|(pvalue, _)| {
-        pvalue.ballot == leader.ballot_num && !world.is_decided_at_a_replica(pvalue.slot)
+        let mut chosen = state.history().chosen_commands_in_slot(pvalue.slot);
+        pvalue.ballot == leader.ballot_num && chosen.next().is_none()
     });
-    leader.active && open.nth(1).is_some() && has_several_commands_in_flight(world)
+    leader.active && has_several_commands_in_flight(world) && open.nth(1).is_some()
 }
 
 /// Returns `true` if the clients are waiting for the responses to more than one command.
