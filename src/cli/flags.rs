@@ -110,6 +110,7 @@ impl DisplayFlags {
     pub(crate) fn launch_settings(
         &self,
         window_id: String,
+        random_seed: u64,
         unlisted_lesson_files: Vec<String>,
     ) -> LaunchSettings {
         LaunchSettings {
@@ -117,6 +118,7 @@ impl DisplayFlags {
             mouse_enabled: self.mouse,
             is_in_browser: false,
             window_id,
+            random_seed,
             working_dir: env::current_dir().unwrap_or_default(),
             unlisted_lesson_files,
         }

@@ -33,7 +33,7 @@ pub use frames::{
 };
 pub use progress::{
     EarlierVersion, ExerciseContents, ExerciseOutcome, ExerciseWork, ExercisesByTitle, FirstAnswer,
-    Help, LessonProgress, MatchedProgress, SavedAttempt,
+    Help, LessonProgress, MatchedProgress, ParseCodeError, ResultCode, SavedAttempt,
 };
 pub use recording::Recording;
 pub use shown_run::{PlottedRun, ShownRun};

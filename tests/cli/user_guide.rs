@@ -180,7 +180,10 @@ fn readme_examples_work_alone_and_in_sequence() {
 fn quoted_result_is_that_of_the_example_above_it() {
     const PAGE: &str = "docs/taking-a-lesson.md";
     let tui = play_examples(PAGE).remove(0);
-    let result = tui.app.session().unwrap().guide().unwrap().result_report().unwrap();
+    // The code and the time are only examples.
+    let result = tui.app.session().unwrap().guide().unwrap().result_to_hand_in(1_799_413_925);
+    let result =
+        result.unwrap().replace(&tui.saved_progress().code.unwrap().to_string(), "7f3a9c21e4");
     assert!(code_blocks(PAGE).iter().any(|block| block.text == result), "{result}");
 }
 

@@ -39,8 +39,8 @@ fn read(path: &str) -> String {
     fs::read_to_string(folder().join(path)).unwrap()
 }
 
-/// Asserts that opening `lesson_file` leaves the `progress.ron` of `release` unchanged, and that the
-/// result is that release's `result.txt`.
+/// Asserts that opening `lesson_file` only adds a code to the `progress.ron` of `release`, and that
+/// the result is that release's `result.txt`.
 fn assert_opens_unchanged(release: &str, lesson_file: &str) {
     let progress = LessonProgress::parse("", &read(&format!("{release}/progress.ron"))).unwrap();
     let mut tui = Tui::home(vec![progress.clone()]);
@@ -48,7 +48,8 @@ fn assert_opens_unchanged(release: &str, lesson_file: &str) {
     tui.does_not_show("has changed");
     let lesson = &tui.frame().lesson;
     let saved = tui.app.workspace().library().lesson_progress(lesson).unwrap();
-    assert_eq!(*saved, progress);
+    assert!(saved.code.is_some());
+    assert_eq!(LessonProgress { code: None, ..saved.clone() }, progress);
     assert_eq!(saved.result_report(lesson), read(&format!("{release}/result.txt")));
 }
 

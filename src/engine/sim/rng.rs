@@ -11,6 +11,12 @@ use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Rng(SplitMix64);
 
+impl Default for Rng {
+    fn default() -> Self {
+        Self::new(0)
+    }
+}
+
 impl Rng {
     /// Creates a generator from `seed`.
     pub fn new(seed: u64) -> Self {

@@ -89,6 +89,7 @@ impl MatchedProgress {
                 .collect(),
             progress: LessonProgress {
                 lesson: saved.lesson.clone(),
+                code: saved.code,
                 page: page.unwrap_or(&saved.page).clone(),
                 page_number: saved.page_number,
                 frame: saved.frame,

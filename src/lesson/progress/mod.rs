@@ -4,6 +4,7 @@
 //! [`LessonProgress::matched_to`] before you look up a title.
 
 mod choices;
+mod code;
 mod edits;
 mod exercise;
 mod fit;
@@ -18,6 +19,7 @@ use serde::{Deserialize, Serialize};
 use super::format::{Lesson, is_valid_lesson_id};
 use crate::engine::syntax::{FileError, FormatVersion, parse_ron, ron_options};
 
+pub use code::{ParseCodeError, ResultCode};
 pub use edits::{EarlierVersion, ExerciseWork, MatchedProgress};
 pub use exercise::{ExerciseContents, ExercisesByTitle};
 pub use result::ExerciseOutcome;
@@ -33,6 +35,9 @@ pub struct LessonProgress {
     pub format: FormatVersion,
     /// The lesson's id.
     pub lesson: String,
+    /// The code of the student's work. The app adds one whenever it saves work that has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<ResultCode>,
     /// The title of the current page.
     pub page: String,
     /// The 1-based number of the current page.
@@ -154,8 +159,8 @@ impl LessonProgress {
     ///
     /// The current page comes from `self`. If both have answered a question, the answer in `other`
     /// counts as the student's first try. If both have worked on a task, the steps come from
-    /// `self`, and the more revealing [`Help`] is kept. If either window has restarted the lesson,
-    /// the entries that it erased stay erased.
+    /// `self`, and the more revealing [`Help`] is kept. If both have made a code, the one in `other`
+    /// is kept. If either window has restarted the lesson, the entries that it erased stay erased.
     #[must_use]
     pub fn merged_with(&self, other: Self, base: &Self) -> Self {
         // Keep the more revealing help for each page. If both windows have changed a page's help,
@@ -172,6 +177,11 @@ impl LessonProgress {
         Self {
             format: self.format,
             lesson: self.lesson.clone(),
+            code: match (self.code, other.code) {
+                (own, other) if other == base.code => own,
+                (own, other) if own == base.code => other,
+                (own, other) => other.or(own),
+            },
             page: self.page.clone(),
             page_number: self.page_number,
             frame: self.frame,
@@ -198,7 +208,8 @@ impl LessonProgress {
     /// Returns this progress together with the earlier work in `backup`.
     ///
     /// A version of Paxoscope that can't read the saved progress moves it to a backup, and starts
-    /// over. An answer or a solution in the backup was therefore the student's first try.
+    /// over. An answer or a solution in the backup was therefore the student's first try, and
+    /// the backup's code is the one that they may have handed in.
     #[must_use]
     pub fn with_backup(&self, backup: &Self) -> Self {
         let exercises =
@@ -294,6 +305,29 @@ mod tests {
         let merged = with_answers(&[("shown", true), ("wrong", true)]).with_backup(&backup);
         assert_eq!(merged.answers["shown"], FirstAnswer::AfterReveal);
         assert_eq!(merged.answers["wrong"], backup.answers["wrong"]);
+    }
+
+    #[test]
+    fn merging_keeps_the_stored_code_unless_a_window_has_erased_the_work() {
+        let with_code = |code: Option<u64>| LessonProgress {
+            code: code.map(ResultCode::from_random_bits),
+            ..LessonProgress::default()
+        };
+        for [base, own, stored, merged] in [
+            [None, Some(1), None, Some(1)],
+            [None, None, Some(2), Some(2)],
+            [None, Some(1), Some(2), Some(2)],
+            [Some(1), None, Some(1), None],
+            [Some(1), Some(1), None, None],
+            [Some(1), Some(2), Some(1), Some(2)],
+            [Some(1), Some(2), None, Some(2)],
+        ]
+        .map(|codes| codes.map(with_code))
+        {
+            assert_eq!(own.merged_with(stored, &base), merged);
+        }
+        assert_eq!(with_code(Some(1)).with_backup(&with_code(Some(2))), with_code(Some(2)));
+        assert_eq!(with_code(Some(1)).with_backup(&with_code(None)), with_code(Some(1)));
     }
 
     #[test]

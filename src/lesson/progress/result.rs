@@ -16,6 +16,7 @@ use crate::lesson::format::{Lesson, Page, escape_markdown, strip_inline_markdown
     Eq,
     PartialOrd,
     Ord,
+    Hash,
     Debug,
     strum::Display,
     strum::IntoStaticStr,
@@ -145,7 +146,8 @@ impl LessonProgress {
         self.results(lesson).map(line).collect()
     }
 
-    /// Returns the whole result as plain text to hand in. Every line ends with a newline.
+    /// Returns the result as plain text, without the [line for its code](super::ResultCode). Every
+    /// line ends with a newline.
     ///
     /// Each exercise has one line, such as `roles/3, skipped: Title [v3f9a07]`, which ends with the
     /// version that the student did, or else the current one. The lines never contain `"` or `<`,
@@ -171,7 +173,8 @@ impl LessonProgress {
         lines.join("\n") + "\n"
     }
 
-    fn unfinished_count(&self, lesson: &Lesson) -> usize {
+    /// Returns how many of the exercises of `lesson` keep it from being done.
+    pub fn unfinished_count(&self, lesson: &Lesson) -> usize {
         self.results(lesson).filter(|result| result.outcome.is_unfinished()).count()
     }
 

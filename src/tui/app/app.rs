@@ -35,6 +35,9 @@ pub struct LaunchSettings {
     /// A prefix for the file names of saved runs. It is unique to this window, that is, to this
     /// running instance of Paxoscope.
     pub window_id: String,
+    /// A random number, from which the [codes](crate::lesson::ResultCode) of students' work are made.
+    /// The app has no source of randomness of its own.
+    pub random_seed: u64,
     /// The base directory for user-supplied file names.
     pub working_dir: PathBuf,
     /// The [files](Lesson::file) of the lessons that `paxoscope lesson` doesn't list. Their results
@@ -83,7 +86,7 @@ impl App {
     /// Creates an app that shows the home screen.
     pub fn new(library: ContentLibrary, settings: LaunchSettings) -> Self {
         Self {
-            workspace: Workspace::new(library, settings.window_id.clone()),
+            workspace: Workspace::new(library, settings.window_id.clone(), settings.random_seed),
             settings,
             ..Self::default()
         }

@@ -24,6 +24,7 @@ mod plots;
 mod preemption;
 mod promised_effects;
 mod random_edits;
+mod result_codes;
 mod rival_commands;
 mod safety_and_progress;
 mod sandbox;

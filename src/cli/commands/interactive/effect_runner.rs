@@ -5,11 +5,11 @@
 
 use std::process;
 use std::process::ExitCode;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 use itertools::{Itertools, chain};
 
-use super::results::{print_results_on_exit, unlisted_lesson_files};
+use super::results::{print_results_on_exit, unix_time, unlisted_lesson_files};
 use super::save_as::save_run_as;
 use crate::cli::commands::speaker_notes::NotesPublisher;
 use crate::cli::error::CliError;
@@ -29,7 +29,11 @@ pub(crate) fn run_app(
     load_error: Option<String>,
     flags: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
-    let settings = flags.launch_settings(new_window_id(), unlisted_lesson_files(&library));
+    let settings = flags.launch_settings(
+        new_window_id(),
+        storage::random_number(),
+        unlisted_lesson_files(&library),
+    );
     let mut app = App::new(library, settings);
     let display = flags.display_options();
     app.set_ascii(display.is_ascii);
@@ -98,8 +102,7 @@ impl EffectRunner {
 
     /// Performs `effect` and returns the effects that follow from it.
     fn perform(&mut self, app: &mut App, effect: Effect) -> Vec<Effect> {
-        let since_epoch = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
-        app.set_unix_time(since_epoch.as_secs());
+        app.set_unix_time(unix_time());
         self.notes.publish(app);
         match effect {
             Effect::Save(data) => self.storage.save(*data),
@@ -134,7 +137,11 @@ impl EffectRunner {
                     return vec![Effect::Redraw];
                 }
             }
-            Effect::DeleteLesson(_) | Effect::Redraw | Effect::RepaintAll | Effect::Quit => {}
+            Effect::DeleteLesson(_)
+            | Effect::ClaimLessonWork
+            | Effect::Redraw
+            | Effect::RepaintAll
+            | Effect::Quit => {}
         }
         Vec::new()
     }

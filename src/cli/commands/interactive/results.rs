@@ -1,6 +1,7 @@
 //! Collects and prints the results that a student hands in.
 
 use std::sync::Arc;
+use std::time::SystemTime;
 
 use itertools::Itertools;
 
@@ -43,5 +44,11 @@ pub(super) fn results_to_hand_in<'a>(
 fn result_to_hand_in(library: &ContentLibrary, lesson: &Lesson) -> Option<String> {
     let progress = library.lesson_progress(lesson)?;
     let has_result = progress.has_reached_end && lesson.exercises().next().is_some();
-    has_result.then(|| format!("\n{}", progress.result_report(lesson)))
+    let code_line = progress.code.map(|code| code.result_line(unix_time())).unwrap_or_default();
+    has_result.then(|| format!("\n{}{code_line}", progress.result_report(lesson)))
+}
+
+/// Returns the current time in seconds since the Unix epoch.
+pub(super) fn unix_time() -> u64 {
+    SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs()
 }

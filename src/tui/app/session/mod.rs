@@ -19,7 +19,9 @@ use crate::engine::sim::{Action, ActionKind, Envelope, Setup, SetupError};
 use crate::engine::syntax::{FieldError, FileError, Scenario, has_ron_extension};
 use crate::engine::timeline::{RunTree, run_from_scenario_until_error, scenario_from_run};
 use crate::lesson::format::Lesson;
-use crate::lesson::{LessonFrame, LessonProgress, ShownRun, frames_for_page, lesson_frames};
+use crate::lesson::{
+    LessonFrame, LessonProgress, ResultCode, ShownRun, frames_for_page, lesson_frames,
+};
 use crate::tui::scene::{SceneInput, has_folded_crowd};
 use free_play::{AutoplaySpeed, FreePlay, experiment, navigation};
 use guide::{AfterLastFrame, Guide, earlier_work_label, position_label};
@@ -583,6 +585,13 @@ impl Session {
         if let Mode::Guided(guide) = &mut self.mode {
             guide.erase_work();
             self.selector.deselect();
+        }
+    }
+
+    /// If this is a lesson whose work has no code yet, gives that work a `new_code`.
+    pub(super) fn give_work_a_code(&mut self, new_code: impl FnOnce() -> ResultCode) {
+        if let Mode::Guided(guide) = &mut self.mode {
+            guide.give_work_a_code(new_code);
         }
     }
 

@@ -6,7 +6,9 @@
 
 use std::time::Duration;
 
+use crate::engine::sim::rng::Rng;
 use crate::engine::syntax::Scenario;
+use crate::lesson::ResultCode;
 use crate::tui::app::library::{SaveData, SaveFileKey};
 use crate::tui::app::session::free_play::resume;
 use crate::tui::app::session::{Revision, Session};
@@ -21,6 +23,8 @@ pub(crate) struct Autosaver {
     /// The prefix of the run files, unique to this Paxoscope window.
     window_id: String,
     run_file_count: usize,
+    /// The source of the codes for students' work.
+    rng: Rng,
     /// The revision that was saved last or, for a run that was just opened, its initial revision.
     /// `None` forces a save.
     saved_revision: Option<Revision>,
@@ -28,8 +32,8 @@ pub(crate) struct Autosaver {
 }
 
 impl Autosaver {
-    pub(crate) fn new(window_id: String) -> Self {
-        Self { window_id, ..Self::default() }
+    pub(crate) fn new(window_id: String, random_seed: u64) -> Self {
+        Self { window_id, rng: Rng::new(random_seed), ..Self::default() }
     }
 
     /// Returns a file name that no session in any window has used.
@@ -55,8 +59,9 @@ impl Autosaver {
     }
 
     /// Returns the data to write if `session` has changed since it was last saved, and marks the
-    /// session as saved.
-    pub(crate) fn take_changes(&mut self, session: &Session) -> Option<SaveData> {
+    /// session as saved. A student's work gets its code here, so that it is never saved without one.
+    pub(crate) fn take_changes(&mut self, session: &mut Session) -> Option<SaveData> {
+        session.give_work_a_code(|| ResultCode::from_random_bits(self.rng.next_u64()));
         let revision = Some(session.revision());
         if self.saved_revision == revision {
             return None;

@@ -38,8 +38,8 @@ pub struct Workspace {
 }
 
 impl Workspace {
-    pub(super) fn new(library: ContentLibrary, window_id: String) -> Self {
-        Self { library, autosaver: Autosaver::new(window_id), ..Self::default() }
+    pub(super) fn new(library: ContentLibrary, window_id: String, random_seed: u64) -> Self {
+        Self { library, autosaver: Autosaver::new(window_id, random_seed), ..Self::default() }
     }
 
     /// Returns the lessons, the saved runs and the progress.
@@ -344,7 +344,7 @@ impl Workspace {
     }
 
     pub(super) fn save_if_changed(&mut self) {
-        if let Some(session) = self.sessions.last()
+        if let Some(session) = self.sessions.last_mut()
             && let Some(mut data) = self.autosaver.take_changes(session)
         {
             data.set_time(self.unix_time);

@@ -16,7 +16,7 @@ use crate::engine::sim::Action;
 use crate::lesson::format::Lesson;
 use crate::lesson::{
     ExerciseContents, FrameKind, Help, LessonFrame, LessonProgress, MatchedProgress, PlottedRun,
-    ShownRun,
+    ResultCode, ShownRun,
 };
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Menu, Move};
@@ -129,9 +129,22 @@ impl Guide {
         self.frame().first_action_toward(next)
     }
 
-    /// Returns the [report](LessonProgress::result_report) to hand in, if the result is on screen.
-    pub fn result_report(&self) -> Option<String> {
-        Some(self.result()?.report.clone())
+    /// Returns the text to hand in, if the result is on screen. It is the
+    /// [report](LessonProgress::result_report), followed by the work's code and `unix_time`.
+    pub fn result_to_hand_in(&self, unix_time: u64) -> Option<String> {
+        let report = self.result()?.report.clone();
+        Some(report + &self.work.code().map(|code| code.result_line(unix_time)).unwrap_or_default())
+    }
+
+    /// Returns `true` if `movement` would give a hint, or show an answer or a step of a solution.
+    pub fn gives_help(&self, movement: Move) -> bool {
+        let is_question = self.frame().is_awaiting_answer();
+        match movement {
+            Move::Hint => self.task.is_some(),
+            Move::ClickerNext => self.task.is_some() || is_question,
+            Move::Step => is_question && matches!(self.choice_state, ChoiceState::Picked(_)),
+            _ => false,
+        }
     }
 
     pub(super) const fn result(&self) -> Option<&ResultTexts> {
@@ -546,6 +559,13 @@ impl Guide {
         LessonProgress {
             has_reached_end: self.has_reached_end,
             ..self.work.to_progress(self.frame_index)
+        }
+    }
+
+    /// If the student has done any work and it has no code yet, gives it a `new_code`.
+    pub(crate) fn give_work_a_code(&mut self, new_code: impl FnOnce() -> ResultCode) {
+        if self.work.code().is_none() && self.progress().has_work() {
+            self.work.set_code(new_code());
         }
     }
 

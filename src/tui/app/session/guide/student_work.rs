@@ -16,7 +16,7 @@ use crate::engine::timeline::RunTree;
 use crate::engine::wording::join_with_and;
 use crate::lesson::{
     EarlierVersion, ExerciseContents, ExerciseWork, ExercisesByTitle, FirstAnswer, Help,
-    LessonFrame, LessonProgress, MatchedProgress, QuizChoice, SavedAttempt,
+    LessonFrame, LessonProgress, MatchedProgress, QuizChoice, ResultCode, SavedAttempt,
     frames_for_student_solution,
 };
 
@@ -24,6 +24,7 @@ use crate::lesson::{
 #[derive(Default)]
 pub(super) struct StudentWork {
     frames: Vec<LessonFrame>,
+    code: Option<ResultCode>,
     /// The student's run in each task, keyed by the task's frame.
     attempts: BTreeMap<usize, RunTree>,
     /// For each attempt, the number of moves that Page Up has taken back and Page Down would redo.
@@ -58,6 +59,14 @@ impl StudentWork {
         &self.frames
     }
 
+    pub(super) const fn code(&self) -> Option<ResultCode> {
+        self.code
+    }
+
+    pub(super) const fn set_code(&mut self, code: ResultCode) {
+        self.code = Some(code);
+    }
+
     /// Returns a notice if [`Self::restore`] has found that an edit affects the student's work.
     pub(super) fn edit_notice(&self) -> Option<String> {
         let new_keys = quoted_list(&self.questions_with_new_key)
@@ -86,6 +95,7 @@ impl StudentWork {
         self.replacements = matched.replacements(&self.frames[0].lesson);
         self.questions_with_new_key = matched.questions_with_new_key;
         let saved = matched.progress;
+        self.code = saved.code;
         self.set_aside = saved.set_aside;
         self.earlier_versions = saved.earlier_versions;
         self.answers.clone_from(&saved.answers);
@@ -162,6 +172,7 @@ impl StudentWork {
         let frame = &self.frames[index];
         LessonProgress {
             lesson: frame.lesson.id.clone(),
+            code: self.code,
             page: frame.page_spec().title.to_string(),
             page_number: frame.page,
             frame: index - self.page_frame_range(index).start,
