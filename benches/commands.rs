@@ -169,11 +169,15 @@ fn write_results(program: &Program<'_>, students: usize) -> io::Result<()> {
     program.run_with_input("lesson preemption --plain", File::open(keys)?.into())?;
     let listing = String::from_utf8_lossy(&program.run("lesson")?).into_owned();
     let (_, result) = listing.split_once("\n\n").expect("the results follow the list of lessons");
+    let result = format!("{result}Result CODE, made 2027-01-08T13:12:05Z.\n");
     let in_lesson = |number| result.replace("preemption/", &format!("week{number}/"));
     let results: String = (0..LESSONS_PER_STUDENT).map(in_lesson).collect();
     let dir = program.dir.join("results");
     fs::create_dir(&dir)?;
-    (0..students).try_for_each(|number| fs::write(dir.join(format!("{number}.txt")), &results))
+    (0..students).try_for_each(|number| {
+        let with_codes = results.replace("CODE", &format!("{number:010x}"));
+        fs::write(dir.join(format!("{number}.txt")), with_codes)
+    })
 }
 
 /// Returns a copy of [`LESSON`] with the given `id`, in which the pages are repeated `count` times.

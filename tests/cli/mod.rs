@@ -15,6 +15,7 @@ mod plain;
 mod saving;
 mod simulate;
 mod tally;
+mod tally_codes;
 #[cfg(unix)]
 mod terminal;
 mod user_guide;

@@ -28,8 +28,12 @@ fn result(choice: usize, keys: &str) -> String {
         Page(title: "Elect L0", setup: ["elect L0"],
             kind: Task(goal: Active("L0"), hints: ["Ask two."], solution: ["phase1 L0 A0 A1"]))"#
     ));
-    tui.press(&format!("{choice} > {keys} end"));
-    tui.app.session().unwrap().guide().unwrap().result_report().unwrap()
+    report_of(tui.press(&format!("{choice} > {keys} end")))
+}
+
+/// Returns the result without the line for its code. `tally_codes.rs` tests that line.
+fn report_of(tui: &Tui) -> String {
+    tui.saved_progress().result_report(&tui.frame().lesson)
 }
 
 fn class() -> Vec<String> {
@@ -289,6 +293,38 @@ fn name_in_another_encoding_does_not_keep_the_class_from_being_counted() {
 }
 
 #[test]
+fn note_names_a_file_with_results_that_is_not_in_unicode() {
+    let dir = tempdir().unwrap();
+    let line = "a/1, skipped: Élection [v427352]\n";
+    write(dir.path(), "clean.csv", line);
+    write(dir.path(), "mixed.csv", [b"Jos\xe9,", line.as_bytes()].concat());
+    write(dir.path(), "names.csv", b"Jos\xe9");
+    let output = paxoscope(dir.path(), &["tally", "clean.csv", "mixed.csv", "names.csv"]).out;
+    let notes = output.lines().filter(|line| line.contains("Unicode")).collect_vec();
+    assert!(
+        matches!(notes[..], [note] if note.starts_with("Read mixed.csv as windows-")),
+        "{output}"
+    );
+}
+
+#[test]
+fn email_that_is_nested_too_deeply_is_refused_and_the_other_files_count() {
+    let header = "Content-Type: message/rfc822\n";
+    let encoded = format!("{header}Content-Transfer-Encoding: quoted-printable\n\n");
+    for (start, depth, is_refused) in
+        [("", 100, false), ("", 101, true), ("", 200_000, true), (&encoded, 10_000, true)]
+    {
+        let dir = tempdir().unwrap();
+        let nested = format!("{header}\n").repeat(depth);
+        write(dir.path(), "nested.eml", format!("{start}{nested}Subject: x\n\na/1, skipped: T\n"));
+        write(dir.path(), "ann.txt", "a/1, skipped: T");
+        let output = paxoscope(dir.path(), &["tally", "."]);
+        assert_eq!(output.err.contains("nested.eml: emails are nested too deeply"), is_refused);
+        assert!(output.out.starts_with(if is_refused { "a: 1 result\n" } else { "a: 2 results" }));
+    }
+}
+
+#[test]
 fn answer_has_one_row_whatever_its_encoding() {
     let line = |answer: &[u8]| {
         [b"a/1, wrong on the first try: Who? (answered: ", answer, b") [v427352]\n"].concat()
@@ -313,7 +349,7 @@ fn archive_or_spreadsheet_gets_advice_that_applies_to_it() {
 }
 
 #[test]
-fn saved_email_counts_each_of_its_results_once() {
+fn saved_email_counts_its_body_once_and_each_attachment_too() {
     let [result, other_answer] = [2, 3].map(|choice| result(choice, "H"));
     let part = |headers: &str, text: &str| {
         // Encode every byte, so that nothing is counted unless it has been decoded.
@@ -348,24 +384,12 @@ fn saved_email_counts_each_of_its_results_once() {
         (multipart("alternative", &[&greeting, &html]), 1),
         (multipart("mixed", &[&greeting, &text_file]), 1),
         (multipart("mixed", &[&greeting, &other_file]), 1),
-        (multipart("mixed", &[&both, &text_file]), 1),
+        (multipart("mixed", &[&both, &text_file]), 2),
         (multipart("mixed", &[&greeting, &forwarded, &forwarded]), 2),
         (multipart("mixed", &[&greeting, &as_file]), 1),
     ] {
         assert_eq!(tally_of_email(&body), tally(result.repeat(count)), "{body}");
     }
-    for (answers, count) in
-        [(["b ≤ c", "b ≥ c"], "2 results"), (["b – c…", "b - c..."], "1 result")]
-    {
-        let [body, file] = answers.map(|answer| result.replace("older", answer));
-        let body = part("text/plain; charset=utf-8", &body);
-        let file = part("text/plain; charset=utf-8\r\nContent-Disposition: attachment", &file);
-        let output = tally_of_email(&multipart("mixed", &[&body, &file]));
-        assert!(output.out.contains(&format!("Counted {count}")), "{output:?}");
-    }
-    let autocorrected = part("text/plain; charset=utf-8", &result.replace('\'', "’"));
-    let output = tally_of_email(&multipart("mixed", &[&autocorrected, &text_file]));
-    assert!(output.out.contains('’') && output.out.contains("Counted 1 result"), "{output:?}");
     let other_file = part("text/plain\r\nContent-Disposition: attachment", &other_answer);
     assert_eq!(
         tally_of_email(&multipart("mixed", &[&plain, &other_file])),
@@ -384,8 +408,7 @@ fn quiz_result(questions: &[(&str, &str, bool)]) -> String {
         )
     };
     let mut tui = Tui::pages(&questions.iter().map(page).join(", "));
-    tui.repeat("1 >", questions.len());
-    tui.app.session().unwrap().guide().unwrap().result_report().unwrap()
+    report_of(tui.repeat("1 >", questions.len()))
 }
 
 /// Returns the lines of the tally of `results` that aren't indented.
@@ -442,7 +465,8 @@ fn versions_of_exercises_never_change() {
             start: NewRun(cluster: (acceptors: 5), options: (p2a: at_least), setup: ["elect L1"]),
             kind: Task(goal: All([Active("L1"), Up("A0")]), solution: ["phase1 L1 A0 A1 A2"]))"#,
     );
-    let report = tui.press("end").app.session().unwrap().guide().unwrap().result_report().unwrap();
+    let report =
+        tui.press("end").app.session().unwrap().guide().unwrap().result_to_hand_in(0).unwrap();
     let expected = "Test: not done\n1 question: 1 skipped.\n1 task: 1 skipped.\n\
         test/1, skipped: Q [v0f4d70]\ntest/2, skipped: T [v9a35fb]\n";
     assert_eq!(report, expected);

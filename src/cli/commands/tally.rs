@@ -1,7 +1,9 @@
 //! `paxoscope tally PATH...`: counts the results that students have handed in.
 
+use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::thread;
 
 use itertools::Itertools;
 use walkdir::{DirEntry, WalkDir};
@@ -9,9 +11,8 @@ use walkdir::{DirEntry, WalkDir};
 use crate::cli::error::{CliError, EXIT_INVALID_INPUT};
 use crate::cli::file_io::{canonical_path, display_path};
 use crate::cli::output::{print, print_error};
-use crate::cli::tally::Tally;
+use crate::cli::tally::Inbox;
 use crate::engine::syntax::FileError;
-use crate::engine::wording::format_count;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -20,27 +21,32 @@ pub(crate) struct Args {
     paths: Vec<PathBuf>,
 }
 
+/// The size of the stack on which the files are read. mail-parser recurses into an encoded email
+/// that is attached, before we can refuse it for being nested too deeply.
+const STACK_BYTES: usize = 256 << 20;
+
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
+    thread::scope(|scope| {
+        let builder = thread::Builder::new().stack_size(STACK_BYTES);
+        let tally = builder.spawn_scoped(scope, || print_tally(args)).map_err(CliError::Input)?;
+        tally.join().unwrap_or_else(|panic| resume_unwind(panic))
+    })
+}
+
+fn print_tally(args: &Args) -> Result<ExitCode, CliError> {
     let (files, mut errors): (Vec<_>, Vec<_>) =
         args.paths.iter().flat_map(|path| files_in(path)).partition_result();
-    let mut tally = Tally::default();
-    let (mut result_count, mut file_count, mut notes) = (0, 0, String::new());
+    let mut inbox = Inbox::default();
     // A file counts once, even if it is named twice or a link leads to it.
     for path in files.iter().unique_by(|path| canonical_path(path)) {
-        match tally.add_file(path) {
-            Ok(0) => notes += &format!("Found no result in {}\n", display_path(path)),
-            Ok(count) => (result_count, file_count) = (result_count + count, file_count + 1),
-            Err(error) => errors.push(error),
-        }
+        errors.extend(inbox.add_file(path).err());
     }
-    let results = format_count(result_count, "result", "results");
-    let files = format_count(file_count, "file", "files");
-    print(&format!("{tally}Counted {results} in {files}.\n{notes}{}", tally.legend()))?;
+    print(&inbox.report())?;
     // The errors come last, so that a long tally doesn't push them off the screen.
     for error in &errors {
         print_error(&format!("not counted: {error}"));
     }
-    let is_complete = errors.is_empty() && result_count > 0;
+    let is_complete = errors.is_empty() && !inbox.is_empty();
     Ok(if is_complete { ExitCode::SUCCESS } else { ExitCode::from(EXIT_INVALID_INPUT) })
 }
 

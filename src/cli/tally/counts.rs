@@ -11,13 +11,11 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::path::Path;
+use std::time::SystemTime;
 
 use itertools::Itertools;
 
 use super::parse::ResultLine;
-use super::submission::read_submission;
-use crate::engine::syntax::FileError;
 use crate::engine::wording::format_count;
 use crate::lesson::ExerciseOutcome;
 use crate::tui::app::ContentLibrary;
@@ -26,7 +24,7 @@ const BAR_WIDTH: usize = 10;
 
 /// The counts of all the results so far. They are displayed in the order of lessons and pages.
 #[derive(Default)]
-pub(crate) struct Tally {
+pub(super) struct Tally {
     /// The counts for each lesson, by id.
     lessons: BTreeMap<String, LessonCounts>,
 }
@@ -52,39 +50,30 @@ struct ExerciseCounts {
     wrong_answers: BTreeMap<String, usize>,
     /// A heading is a page number and a title.
     headings: BTreeMap<(usize, String), usize>,
+    /// When the earliest result with such a line was made, even if that result doesn't count.
+    earliest_time: Option<SystemTime>,
 }
 
 impl Tally {
-    /// Counts the results in the file `path`, and returns how many it has.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the file can't be read as text.
-    pub(crate) fn add_file(&mut self, path: &Path) -> Result<usize, FileError> {
-        let lines = read_submission(path)?;
-        // A result lists the pages of one lesson in order, so any other line starts a new result.
-        let continues_result = |previous: &ResultLine, ResultLine { head, .. }: &ResultLine| {
-            let is_in_order = previous.head.lesson == head.lesson && previous.head.page < head.page;
-            is_in_order && !previous.is_last_of_result
-        };
-        let mut count = 0;
-        for result in lines.chunk_by(continues_result) {
-            let lesson = self.lessons.entry(result[0].head.lesson.clone()).or_default();
-            lesson.results += 1;
-            for line in result {
-                let id = line
-                    .version
-                    .clone()
-                    .map_or(ExerciseId::Page(line.head.page), ExerciseId::Version);
-                lesson.exercises.entry(id).or_default().add(line);
-            }
-            count += 1;
+    /// Counts one result for `lesson`. Its lines are added separately.
+    pub(super) fn add_result(&mut self, lesson: &str) {
+        self.lessons.entry(lesson.to_owned()).or_default().results += 1;
+    }
+
+    /// Counts `line` `count` times. `time` is when the earliest result with that line was made. It
+    /// dates the line's row even if `count` is 0.
+    pub(super) fn add_lines(&mut self, line: &ResultLine, count: usize, time: Option<SystemTime>) {
+        let id = line.version.clone().map_or(ExerciseId::Page(line.head.page), ExerciseId::Version);
+        let lesson = self.lessons.entry(line.head.lesson.clone()).or_default();
+        let counts = lesson.exercises.entry(id).or_default();
+        counts.earliest_time = counts.earliest_time.into_iter().chain(time).min();
+        if count > 0 {
+            counts.add(line, count);
         }
-        Ok(count)
     }
 
     /// Returns the sentence that explains the versions in the tally, or nothing if it shows none.
-    pub(crate) fn legend(&self) -> &'static str {
+    pub(super) fn legend(&self) -> &'static str {
         let mut rows = self.lessons.values().flat_map(LessonCounts::rows);
         if rows.any(|row| row.version.is_some()) {
             "Where rows show a version, they count different versions of an edited lesson\n\
@@ -105,14 +94,16 @@ struct Row<'a> {
 }
 
 impl LessonCounts {
-    /// Returns the rows in the order of their pages.
+    /// Returns the rows in the order of their pages. The rows of one page are in the order of their
+    /// earliest results, beginning with any that have no date.
     fn rows(&self) -> Vec<Row<'_>> {
-        let headings = self.exercises.values().map(ExerciseCounts::heading).collect_vec();
+        let exercises = || self.exercises.iter().filter(|(_, counts)| !counts.outcomes.is_empty());
+        let headings = exercises().map(|(_, counts)| counts.heading()).collect_vec();
         let rows_per_page = headings.iter().counts_by(|&(page, _)| page);
         let rows_per_title = headings.iter().counts_by(|&(_, title)| title);
-        let has_versions = self.exercises.keys().any(|id| matches!(id, ExerciseId::Version(_)));
+        let has_versions = exercises().any(|(id, _)| matches!(id, ExerciseId::Version(_)));
         let mut rows = Vec::new();
-        for ((id, counts), (page, title)) in self.exercises.iter().zip(headings) {
+        for ((id, counts), (page, title)) in exercises().zip(headings) {
             let version = match id {
                 ExerciseId::Page(_) => "unknown",
                 ExerciseId::Version(digits) => digits,
@@ -125,17 +116,26 @@ impl LessonCounts {
                 counts,
             });
         }
-        rows.sort_by_key(|row| (row.page, row.title));
+        rows.sort_by_key(|row| (row.page, row.counts.earliest_time, row.title));
         rows
     }
 }
 
 impl ExerciseCounts {
-    fn add(&mut self, line: &ResultLine) {
-        *self.outcomes.entry(line.head.outcome).or_default() += 1;
-        *self.headings.entry((line.head.page, line.title.clone())).or_default() += 1;
+    fn add(&mut self, line: &ResultLine, count: usize) {
+        *self.outcomes.entry(line.head.outcome).or_default() += count;
+        *self.headings.entry((line.head.page, line.title.clone())).or_default() += count;
         if let Some(answer) = &line.wrong_answer {
-            *self.wrong_answers.entry(answer.clone()).or_default() += 1;
+            *self.wrong_answers.entry(answer.clone()).or_default() += count;
+        }
+    }
+
+    /// Returns `, version 3f9a07, first seen 2027-01-08`, without the date if none is known.
+    fn describe_version(&self, version: &str) -> String {
+        let time = self.earliest_time.map(|time| humantime::format_rfc3339(time).to_string());
+        match time.as_ref().and_then(|time| time.split_once('T')) {
+            Some((date, _)) => format!(", version {version}, first seen {date}"),
+            None => format!(", version {version}"),
         }
     }
 
@@ -189,7 +189,7 @@ impl fmt::Display for Tally {
         for (id, lesson) in self.lessons.iter().sorted_by_cached_key(|(id, _)| order(id)) {
             writeln!(f, "{id}: {}", format_count(lesson.results, "result", "results"))?;
             for Row { page, title, version, counts } in lesson.rows() {
-                let version = version.map_or(String::new(), |name| format!(", version {name}"));
+                let version = version.map_or(String::new(), |name| counts.describe_version(name));
                 counts.write(f, &format!("{id}/{page}: {title}{version}"))?;
             }
             writeln!(f)?;

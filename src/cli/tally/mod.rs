@@ -1,10 +1,11 @@
 //! Counts the results that students have handed in, for `paxoscope tally`.
 //!
-//! [`submission`] reads a file, [`parse`] finds the lines of results in its text, and a [`Tally`]
-//! counts and prints them.
+//! [`submission`] reads a file, and [`parse`] finds the results in its text. An [`Inbox`] collects
+//! them and picks each student's latest one. [`counts`] adds those up, and prints the rows.
 
 mod counts;
+mod inbox;
 mod parse;
 mod submission;
 
-pub(crate) use counts::Tally;
+pub(crate) use inbox::Inbox;

@@ -7,22 +7,40 @@
 //!
 //! On its way to the lecturer, a line may have been wrapped, quoted in an email, or put in a CSV or
 //! HTML file. So we look for heads anywhere, and treat all whitespace alike. A tail runs up to the
-//! next head, and may therefore end with other text, such as a signature.
+//! next head, and may therefore end with other text, such as a signature. The tail of a result's
+//! last line also holds the result's [`Stamp`].
 
 use std::borrow::Cow;
+use std::time::SystemTime;
 
 use anstream::adapter::strip_str;
 use itertools::Itertools;
 use strum::VariantArray;
 
 use crate::engine::syntax::is_unprintable;
-use crate::lesson::ExerciseOutcome;
+use crate::lesson::{ExerciseOutcome, ResultCode};
 
 const VERSION_DIGITS: usize = 6;
 /// Word breaks a line with a vertical tab.
 const LINE_BREAKS: [char; 2] = ['\n', '\x0b'];
 
+/// One copy of a student's result in one lesson.
+pub(super) struct StudentResult {
+    /// There is at least one line, and all of them are for the same lesson.
+    pub(super) lines: Vec<ResultLine>,
+    /// This is `None` for a result without work, and for the results of version 0.1.0.
+    pub(super) stamp: Option<Stamp>,
+}
+
+/// The contents of a result's [last line](ResultCode::result_line).
+#[derive(Clone, Copy)]
+pub(super) struct Stamp {
+    pub(super) code: ResultCode,
+    pub(super) time: SystemTime,
+}
+
 /// One student's line for one question or task.
+#[derive(PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct ResultLine {
     pub(super) head: Head,
     /// The page's title. It may be incomplete if the line was wrapped and has no version.
@@ -31,21 +49,10 @@ pub(super) struct ResultLine {
     pub(super) wrong_answer: Option<String>,
     /// The exercise's version. The results of earlier releases have none.
     pub(super) version: Option<String>,
-    /// Whether the first line of another result follows the version.
-    pub(super) is_last_of_result: bool,
-}
-
-impl ResultLine {
-    /// Returns the parts of the line that say how the student did, and on which page. The answer gets
-    /// plain apostrophes, dashes and dots, because an email program may have replaced them.
-    pub(super) fn outcome_and_answer(&self) -> (&Head, String) {
-        let answer = self.wrong_answer.as_deref().unwrap_or_default();
-        (&self.head, answer.replace(['‘', '’'], "'").replace(['–', '—'], "-").replace('…', "..."))
-    }
 }
 
 /// The part of a [`ResultLine`] before the page's title.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[derive(PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Head {
     /// The lesson's id.
     pub(super) lesson: String,
@@ -54,9 +61,28 @@ pub(super) struct Head {
     pub(super) outcome: ExerciseOutcome,
 }
 
-/// Returns the lines of all the results in `text`, in order.
-pub(super) fn result_lines(text: &str) -> Vec<ResultLine> {
-    lines_in_plain_text(&plain_text(&without_escape_codes(text)))
+/// Returns all the results in `text`, in order.
+pub(super) fn results_in(text: &str) -> Vec<StudentResult> {
+    let text = plain_text(&without_escape_codes(text));
+    let mut results: Vec<StudentResult> = Vec::new();
+    let mut has_result_ended = true;
+    for (head, tail) in heads_and_tails(&text) {
+        let (line, after_version) = parse_tail(head, tail);
+        let stamp = stamp_at_start(after_version);
+        // A result lists the pages of one lesson in order, so any other line starts a new result.
+        let is_before = |ResultLine { head, .. }: &ResultLine| {
+            head.lesson == line.head.lesson && head.page < line.head.page
+        };
+        match results.last_mut() {
+            Some(result) if !has_result_ended && result.lines.last().is_some_and(is_before) => {
+                result.lines.push(line);
+                result.stamp = stamp;
+            }
+            Some(_) | None => results.push(StudentResult { lines: vec![line], stamp }),
+        }
+        has_result_ended = stamp.is_some() || has_verdict(after_version);
+    }
+    results
 }
 
 /// Removes a terminal's codes, such as those for colors, which would otherwise join a lesson's id.
@@ -71,14 +97,14 @@ fn without_escape_codes(text: &str) -> Cow<'_, str> {
         .into()
 }
 
-fn lines_in_plain_text(text: &str) -> Vec<ResultLine> {
+fn heads_and_tails(text: &str) -> Vec<(Head, &str)> {
     let mut lines = Vec::new();
     // Go backward, because the start of each head is the end of the tail before it.
     let mut remaining = text;
     for (slash, _) in text.rmatch_indices('/') {
         let before_id = text[..slash].trim_end_matches(is_part_of_id);
-        if let Some((head, tail)) = parse_head(&remaining[before_id.len()..]) {
-            lines.push(parse_tail(head, tail));
+        if let Some(line) = parse_head(&remaining[before_id.len()..]) {
+            lines.push(line);
             remaining = before_id;
         }
     }
@@ -112,7 +138,7 @@ fn has_result_outside_attributes(tag: &str) -> bool {
     let mut pieces = tag.split("=\"");
     let first = pieces.next();
     let after_values = pieces.map(|piece| piece.split_once('"').map_or(piece, |(_, rest)| rest));
-    first.into_iter().chain(after_values).any(|text| !lines_in_plain_text(text).is_empty())
+    first.into_iter().chain(after_values).any(|text| !heads_and_tails(text).is_empty())
 }
 
 fn is_part_of_id(char: char) -> bool {
@@ -139,7 +165,8 @@ fn strip_words<'a>(text: &'a str, words: &str) -> Option<&'a str> {
         .try_fold(text, |rest, word| rest.trim_start_matches(is_space).strip_prefix(word))
 }
 
-fn parse_tail(head: Head, tail: &str) -> ResultLine {
+/// Returns the line, and the text after its version. That text is empty if there is no version.
+fn parse_tail(head: Head, tail: &str) -> (ResultLine, &str) {
     let parts = split_at_version(tail);
     let tail = parts.map_or(tail, |[before, ..]| before);
     let (title, answer) = match tail.split_once("(answered:") {
@@ -148,13 +175,35 @@ fn parse_tail(head: Head, tail: &str) -> ResultLine {
     };
     // Without a version, only a line break shows where the title ends.
     let first_line = title.trim_start().lines().next().unwrap_or_default();
-    ResultLine {
+    let line = ResultLine {
         head,
         title: with_single_spaces(if parts.is_some() { title } else { first_line }),
         wrong_answer: answer.map(with_single_spaces),
         version: parts.map(|[_, digits, _]| digits.to_owned()),
-        is_last_of_result: parts.is_some_and(|[.., after]| has_verdict(after)),
-    }
+    };
+    (line, parts.map_or("", |[.., after]| after))
+}
+
+/// Parses the last line of a result, if `text` begins with it.
+///
+/// Only ASCII letters and digits are read. The line is therefore found however it has been wrapped,
+/// quoted or divided into cells, and even if an editor has replaced its hyphens.
+fn stamp_at_start(text: &str) -> Option<Stamp> {
+    let mut symbols = text.chars().filter(char::is_ascii_alphanumeric);
+    // Returns the next symbols in the form of `pattern`, where `_` stands for any symbol.
+    let mut read = |pattern: &str| -> Option<String> {
+        let fill = |expected: char| match expected {
+            '_' => symbols.next(),
+            '-' | ':' => Some(expected),
+            _ => symbols.next()?.eq_ignore_ascii_case(&expected).then_some(expected),
+        };
+        pattern.chars().map(fill).collect()
+    };
+    read("Result")?;
+    let code = read(&"_".repeat(ResultCode::DIGITS))?.parse().ok()?;
+    read("made")?;
+    let time = humantime::parse_rfc3339(&read("____-__-__T__:__:__Z")?).ok()?;
+    Some(Stamp { code, time })
 }
 
 /// Returns `true` if `text` has the ": done" or ": not done" of a result's first line.

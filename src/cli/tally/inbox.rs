@@ -1,0 +1,148 @@
+//! Collects the results of a class, and decides which of them count.
+//!
+//! Results are the same student's if their lesson and their [code](ResultCode) agree, and only the
+//! latest of them counts. A result without a code counts each time that it appears.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::time::SystemTime;
+
+use indexmap::IndexSet;
+use itertools::{Itertools, izip};
+
+use super::counts::Tally;
+use super::parse::{ResultLine, Stamp};
+use super::submission::Submission;
+use crate::cli::file_io::display_path;
+use crate::engine::syntax::FileError;
+use crate::engine::wording::format_count;
+use crate::lesson::ResultCode;
+
+/// Every result that has been read so far, including those that won't count.
+#[derive(Default)]
+pub(crate) struct Inbox<'a> {
+    /// The distinct lines. Most students have the same few, so each is stored once.
+    lines: IndexSet<ResultLine, foldhash::fast::RandomState>,
+    results: Vec<Entry<'a>>,
+    /// The lines to print about files that have no result, or are not in Unicode.
+    notes_on_files: String,
+}
+
+/// One copy of a result.
+struct Entry<'a> {
+    file: &'a Path,
+    /// The indices of its lines in [`Inbox::lines`].
+    lines: Vec<usize>,
+    stamp: Option<Stamp>,
+}
+
+impl<'a> Inbox<'a> {
+    /// Adds the results in `file`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file can't be read as text.
+    pub(crate) fn add_file(&mut self, file: &'a Path) -> Result<(), FileError> {
+        let Submission { results, legacy_encoding } = Submission::read(file)?;
+        if results.is_empty() {
+            self.notes_on_files += &format!("Found no result in {}\n", display_path(file));
+        }
+        if let Some(encoding) = legacy_encoding {
+            self.notes_on_files += &format!(
+                "Read {} as {encoding}, because it is not in Unicode. Its answers may look garbled.\n",
+                display_path(file)
+            );
+        }
+        for result in results {
+            let lines = result.lines.into_iter().map(|line| self.lines.insert_full(line).0);
+            self.results.push(Entry { file, lines: lines.collect(), stamp: result.stamp });
+        }
+        Ok(())
+    }
+
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.results.is_empty()
+    }
+
+    /// Returns the tally, followed by the number of results and the notes.
+    pub(crate) fn report(&self) -> String {
+        let (coded, mut counted): (Vec<_>, Vec<_>) =
+            self.results.iter().partition(|result| result.stamp.is_some());
+        let by_student = coded
+            .into_iter()
+            .sorted_unstable_by_key(|result| self.student_of(result))
+            .collect_vec();
+        // The number of results that are left out, by their file and the file that counts instead.
+        let mut left_out = BTreeMap::new();
+        for copies in by_student.chunk_by(|one, next| self.student_of(one) == self.student_of(next))
+        {
+            let latest = self.position_of_latest(copies);
+            counted.push(copies[latest]);
+            for (_, copy) in copies.iter().enumerate().filter(|(index, _)| *index != latest) {
+                *left_out.entry([copy.file, copies[latest].file]).or_default() += 1;
+            }
+        }
+        let tally = self.tally_of(&counted);
+        let files: BTreeSet<_> = counted.iter().map(|result| result.file.as_os_str()).collect();
+        format!(
+            "{tally}Counted {} in {}.\n{}{}{}",
+            format_count(counted.len(), "result", "results"),
+            format_count(files.len(), "file", "files"),
+            left_out.into_iter().map(describe_left_out).join(""),
+            self.notes_on_files,
+            tally.legend(),
+        )
+    }
+
+    fn student_of(&self, result: &Entry<'_>) -> (Option<ResultCode>, &str) {
+        (result.stamp.map(|stamp| stamp.code), &self.lines[result.lines[0]].head.lesson)
+    }
+
+    /// Returns the position of the copy that counts. Among equal times, that is the most complete
+    /// copy. The text and the file's name break other ties, so that the order of the files doesn't
+    /// matter.
+    fn position_of_latest(&self, copies: &[&Entry<'a>]) -> usize {
+        let rank = |copy: &&&Entry<'a>| {
+            let lines = copy.lines.iter().map(|&index| &self.lines[index]).collect_vec();
+            (copy.time(), lines.len(), lines, copy.file)
+        };
+        copies.iter().position_max_by_key(rank).unwrap_or(0)
+    }
+
+    fn tally_of(&self, counted: &[&Entry<'_>]) -> Tally {
+        let mut tally = Tally::default();
+        let mut counts = vec![0; self.lines.len()];
+        for result in counted {
+            tally.add_result(&self.lines[result.lines[0]].head.lesson);
+            result.lines.iter().for_each(|&index| counts[index] += 1);
+        }
+        let mut earliest_times = vec![None; self.lines.len()];
+        for result in &self.results {
+            for &index in &result.lines {
+                earliest_times[index] =
+                    earliest_times[index].into_iter().chain(result.time()).min();
+            }
+        }
+        for (line, count, earliest_time) in izip!(&self.lines, counts, earliest_times) {
+            tally.add_lines(line, count, earliest_time);
+        }
+        tally
+    }
+}
+
+impl Entry<'_> {
+    fn time(&self) -> Option<SystemTime> {
+        self.stamp.map(|stamp| stamp.time)
+    }
+}
+
+/// Says that `count` results in one file are left out, in favor of results in the `counted` file.
+fn describe_left_out(([file, counted], count): ([&Path; 2], usize)) -> String {
+    let (results, place) = (format_count(count, "result", "results"), display_path(file));
+    if file == counted {
+        format!("Left out {results} in {place}, which has the same code more than once.\n")
+    } else {
+        let counted = display_path(counted);
+        format!("Left out {results} in {place}, and counted the same code in {counted} instead.\n")
+    }
+}
