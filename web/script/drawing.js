@@ -9,6 +9,7 @@ let canvasPixels // The width and height that the grid may fill.
 let cellSizeKey // What `cellSize` was computed for. It is computed again when this changes.
 let cellSize
 let clickAreas = []
+let helpKeys = [], singleTapTargets = [] // See `Screen` in src/screen.rs.
 let result = null // The text of the lesson's result, while that is on screen.
 let scrollTarget // The paragraph to which the previous redraw has scrolled the text, if any.
 let mousePosition // The latest pointer event, while a mouse is over the grid.
@@ -25,6 +26,8 @@ function draw(screen, isAnimating) {
   }
   cellSizeKey = `${screen.size},${isHome}`
   clickAreas = screen.areas
+  helpKeys = screen.helpKeys
+  singleTapTargets = screen.singleTapTargets
   document.body.classList.toggle("text-only", rows === 0 && screen.messages.length === 0)
   document.body.classList.toggle("animating", isAnimating)
   for (const part of ["grid", "messages", "toolbar", "menu"]) updateChildren(ui[part], screen[part])

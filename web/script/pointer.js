@@ -13,7 +13,7 @@ const DOUBLE_TAP = { milliseconds: 500, pixels: 30 }
 let wheelDistance = 0
 let mouseDown // The latest mousedown event.
 // The latest tap or click that counted: its event, its control, the `neighbors` of that control,
-// whether the screen `hadResult`, and whether the tap `closedMenu`.
+// whether the screen `hadResult`, whether the tap `closedMenu`, and whether it `neededSingleTap`.
 let lastTap
 
 // Returns the first clickable area of the grid within `tolerance` pixels of the pointer.
@@ -66,16 +66,23 @@ function neighborsOf(click) {
   })
 }
 
+// Returns whether `click` picks a message, takes a hint, or shows an answer or a step of a solution.
+// Such a click can change the student's result, so it is never part of a double tap.
+function needsSingleTap(click) {
+  const action = clickEvent(click)
+  return helpKeys.includes(action?.key) || singleTapTargets.includes(action?.click)
+}
+
 // Stops the second half of a double tap or a double click if the first half has put another control
 // under the pointer, or has closed the menu. The user didn't aim at the control that the second half
-// would hit, and it might record an answer or a hint.
+// would hit, and it might record an answer or a hint. Also stops it if either half `needsSingleTap`.
 function ignoreAccidentalTap(event) {
   // A click that comes from the keyboard has a `detail` of 0.
   if (event.detail === 0) return
   const control = clickedControl(event)
   if (lastTap === undefined || !isAccidental(event, control)) {
     const closedMenu = isMenuOpen() && event.target !== ui.moreInMenu
-    lastTap = { event, ...control, neighbors: neighborsOf(event), hadResult: result !== null, closedMenu }
+    lastTap = { event, ...control, neighbors: neighborsOf(event), hadResult: result !== null, closedMenu, neededSingleTap: needsSingleTap(event) }
     return
   }
   event.preventDefault()
@@ -91,7 +98,7 @@ function isAccidental(event, { label, isStep }) {
   // The button that takes a step changes its label during ordinary paging, so its taps count all the
   // same. The exception is a result that has just appeared, which the tap could close unread.
   const isPaging = isStep && lastTap.isStep && (result === null || lastTap.hadResult)
-  return isDoubleTap && (lastTap.closedMenu || !wasThere && !isPaging)
+  return isDoubleTap && (lastTap.closedMenu || lastTap.neededSingleTap || needsSingleTap(event) || !wasThere && !isPaging)
 }
 
 // Returns the event for a click, or undefined if it hit nothing.

@@ -55,6 +55,7 @@ function passOnChanges(keys) {
 
 // Brings the app and the copies up to date with the whole storage, and has the app merge any backups.
 async function catchUp() {
+  send({ claims: readClaims() })
   // Pass on the existing entries at once, or the next key could overwrite them. A missing entry has
   // to wait, because its copy may be about to come back.
   updateCopies(passOnChanges(storedKeys()))

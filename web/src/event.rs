@@ -49,6 +49,8 @@ pub enum Event {
     /// was removed.
     #[serde(rename = "stored")]
     StoredByOtherTab(BTreeMap<String, String>),
+    /// These are now the codes of the work that the user has claimed as their own.
+    Claims(Vec<String>),
     /// The user has come back to this tab, or the script has put its copies of local storage back.
     /// Backups of progress can now be merged.
     MergeBackups,
@@ -89,6 +91,7 @@ impl Event {
             | Self::Notice(_) => EventKind::Input,
             Self::Wheel(_)
             | Self::StoredByOtherTab(_)
+            | Self::Claims(_)
             | Self::MergeBackups
             | Self::Unwritten { .. } => EventKind::Change,
             Self::Tick | Self::Resize(_) | Self::TabHidden => EventKind::Routine,
@@ -97,15 +100,19 @@ impl Event {
 }
 
 /// The state of the browser when the page loads.
-#[derive(Deserialize, Debug)]
+#[derive(Deserialize, Default, Debug)]
 #[serde(rename_all = "camelCase")]
 pub struct Startup {
     /// An id that no other tab has. The id of a tab that was opened later sorts later.
     pub tab_id: String,
+    /// A random number. WebAssembly has no source of randomness of its own.
+    pub random_seed: u64,
     /// Whether the user has asked the browser to avoid animations.
     pub prefers_reduced_motion: bool,
     /// All of Paxoscope's entries in local storage.
     pub stored: BTreeMap<String, String>,
+    /// The codes of the work that the user has claimed as their own.
+    pub claims: Vec<String>,
     /// The current entry of the browser's history.
     pub entry: HistoryEntry,
 }

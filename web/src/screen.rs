@@ -13,7 +13,7 @@
 
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::lesson::format::web_link_addresses;
-use paxoscope::tui::app::{App, ClickTarget, Guide, Key, Overlay, Session};
+use paxoscope::tui::app::{App, ClickTarget, Key, KeyHint, Move, Overlay, Session};
 use paxoscope::tui::widgets::screens::phone;
 use paxoscope::tui::widgets::{self, ClickAreas, DisplayOptions, STANDARD_SCREEN_SIZE};
 use ratatui::buffer::Buffer;
@@ -52,6 +52,11 @@ pub struct Screen {
     pub toolbar: Vec<String>,
     /// The other buttons, which "•••" reveals.
     pub menu: Vec<String>,
+    /// The keys that take a hint, or show an answer or a step of a solution.
+    pub help_keys: Vec<String>,
+    /// The [targets](ClickArea::target) that pick a message, or press one of the `help_keys`. A
+    /// double tap on one of these targets or keys counts once.
+    pub single_tap_targets: Vec<usize>,
     /// The line that is being typed, if there is one.
     pub input: Option<String>,
     /// The suggested text that is submitted if the user leaves the line empty, if there is any.
@@ -136,6 +141,12 @@ pub(crate) fn render(
         is_step: target == ClickTarget::Key(Key::SPACE),
         target: html::register_click_target(target, &mut targets),
     });
+    let areas = areas.collect();
+    let help_keys = help_keys(app);
+    let needs_single_tap = |index: &usize| match &targets[*index] {
+        ClickTarget::Key(key) => help_keys.contains(key),
+        target => matches!(target, ClickTarget::Message(_)),
+    };
     let (toolbar, menu) = toolbar::buttons(app);
     let input = app.overlay().and_then(Overlay::text_input);
     let screen = Screen {
@@ -144,22 +155,33 @@ pub(crate) fn render(
         grid: html::cell_rows(&grid)
             .map(|row| html::cells_to_spans_with_links(row, &links))
             .collect(),
-        areas: areas.collect(),
+        areas,
         text,
         scroll_target,
         has_new_notice,
         messages,
         toolbar,
         menu,
+        help_keys: help_keys.iter().map(Key::to_string).collect(),
+        single_tap_targets: (0..targets.len()).filter(needs_single_tap).collect(),
         input: input.map(|input| input.text().to_owned()),
         default_input: match app.overlay() {
             Some(Overlay::CommandLine(line)) => line.default_input(),
             _ => None,
         },
-        result: app.session().and_then(Session::guide).and_then(Guide::result_report),
+        result: app
+            .session()
+            .and_then(|session| session.guide()?.result_to_hand_in(app.workspace().unix_time())),
         can_share: app.session().is_some_and(can_share),
     };
     (screen, targets)
+}
+
+fn help_keys(app: &App) -> Vec<Key> {
+    let guide = app.session().and_then(Session::guide).filter(|_| app.overlay().is_none());
+    let moves = [Move::Hint, Move::ClickerNext, Move::Step].into_iter();
+    let helping = moves.filter(|movement| guide.is_some_and(|guide| guide.gives_help(*movement)));
+    helping.map(|movement| KeyHint::new(movement).key).collect()
 }
 
 /// Returns `false` on the result of a built-in lesson, because a link can't contain the result. The

@@ -8,14 +8,15 @@ use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
 
-use paxoscope::lesson::built_in_lessons;
 use paxoscope::lesson::format::{Lesson, source_for_students};
+use paxoscope::lesson::{ResultCode, built_in_lessons};
 use paxoscope::tui::app::{
     App, ClickTarget, ContentLibrary, Effect, EffectOutcome, InputDevice, LaunchSettings, SaveData,
     SaveFileKey, Session,
 };
 use serde::Serialize;
 
+use crate::claims::{Claims, progress_on_screen};
 use crate::event::{Event, EventKind, Layout, Startup};
 use crate::history::{HistoryEntry, HistoryUpdate};
 use crate::link::{Link, MAX_LESSON_LINK_BYTES, MAX_RUN_LINK_BYTES};
@@ -44,6 +45,8 @@ pub struct Response {
     pub history: Option<HistoryUpdate>,
     /// The entries to write to local storage, by key. An empty string removes the entry.
     pub writes: BTreeMap<String, String>,
+    /// The code of the work that the user has just claimed as their own.
+    pub claim: Option<ResultCode>,
     /// A file to download.
     pub download: Option<Download>,
     /// The link that [`Event::Share`] asked for.
@@ -80,6 +83,7 @@ pub struct Tab {
     has_just_stepped: bool,
     speaker: Speaker,
     storage: LocalStorage,
+    claims: Claims,
     history_entry: HistoryEntry,
     /// The custom lesson that was open last, and its URL fragment, which is slow to compute.
     lesson_fragment: Option<(Arc<Lesson>, String)>,
@@ -96,6 +100,7 @@ impl Default for Tab {
             has_just_stepped: false,
             speaker: Speaker::default(),
             storage: LocalStorage::default(),
+            claims: Claims::default(),
             history_entry: HistoryEntry::default(),
             lesson_fragment: None,
             response: Response::default(),
@@ -116,12 +121,9 @@ impl Tab {
         let is_open_file_event = matches!(event, Event::OpenFile { .. });
         let previous_link = self.link_to_open_work();
         let (previous_frame, previous_step) = (self.frame_index(), self.step_number());
-        let result = self.dispatch(event);
-        let has_opened_file = is_open_file_event && result.is_ok();
-        match result {
-            Ok(effects) => self.perform(effects),
-            Err(error) => self.report(EffectOutcome::Failed(error.to_string())),
-        }
+        let has_opened_file = self.carry_out(event) && is_open_file_event;
+        let is_work_in_doubt = self.claims.is_open_work_in_doubt(&self.app);
+        self.app.set_work_in_doubt(is_work_in_doubt);
         let history =
             if has_opened_file || is_key_or_click && self.link_to_open_work() != previous_link {
                 Some(self.push_history_entry())
@@ -134,8 +136,9 @@ impl Tab {
         }
         let has_new_notice =
             self.app.notice().is_some_and(|notice| Some(notice) != previous_notice.as_deref());
-        let (screen, click_targets) =
+        let (mut screen, click_targets) =
             screen::render(&mut self.app, self.layout, self.has_just_stepped, has_new_notice);
+        screen.result.take_if(|_| is_work_in_doubt);
         self.click_targets = click_targets;
         Response {
             screen,
@@ -148,7 +151,7 @@ impl Tab {
     }
 
     /// Sets the current time in seconds since the Unix epoch. It is used for the dates of saved
-    /// runs.
+    /// runs and of results.
     pub const fn set_unix_time(&mut self, seconds: u64) {
         self.app.set_unix_time(seconds);
     }
@@ -241,6 +244,29 @@ impl Tab {
         }
     }
 
+    /// Passes `event` to the app, and performs the effects. Returns `false` if the event has failed.
+    fn carry_out(&mut self, event: Event) -> bool {
+        let blank_lesson = progress_on_screen(&self.app)
+            .filter(|progress| !progress.has_work() && event.kind() == EventKind::Input)
+            .map(|progress| progress.lesson.clone());
+        let result = self.dispatch(event);
+        let has_succeeded = result.is_ok();
+        match result {
+            Ok(effects) => self.perform(effects),
+            Err(error) => self.report(EffectOutcome::Failed(error.to_string())),
+        }
+        // The first work in a blank lesson is the user's own, so there is no need to ask.
+        let open_lesson = progress_on_screen(&self.app).map(|progress| &progress.lesson);
+        if blank_lesson.is_some() && open_lesson == blank_lesson.as_ref() {
+            self.claim_open_work();
+        }
+        has_succeeded
+    }
+
+    fn claim_open_work(&mut self) {
+        self.response.claim = self.claims.claim_open_work(&self.app);
+    }
+
     fn dispatch(&mut self, event: Event) -> EventResult {
         match event {
             Event::Start(startup) => return self.start(startup),
@@ -266,6 +292,7 @@ impl Tab {
             Event::Home => self.go_home(),
             Event::Share => self.share()?,
             Event::StoredByOtherTab(changes) => self.receive(changes),
+            Event::Claims(codes) => self.claims = Claims::new(&codes),
             Event::MergeBackups => self.merge_backups(),
             Event::Unwritten { keys, reason } => {
                 self.storage.set_unwritten(keys.into_iter().collect());
@@ -309,6 +336,7 @@ impl Tab {
                     let key = local_storage::lesson_source_key(lesson.source());
                     self.response.writes.extend(key.map(|key| (key, String::new())));
                 }
+                Effect::ClaimLessonWork => self.claim_open_work(),
                 Effect::WriteFile { path: name, contents: text, .. } => {
                     // Don't name the file, because the browser may give it another name.
                     let notice =
@@ -368,6 +396,7 @@ impl Tab {
     fn start(&mut self, startup: Startup) -> EventResult {
         let settings = LaunchSettings {
             window_id: startup.tab_id,
+            random_seed: startup.random_seed,
             no_animation: startup.prefers_reduced_motion,
             mouse_enabled: true,
             is_in_browser: true,
@@ -377,6 +406,7 @@ impl Tab {
         app.set_input_device(self.app.input_device());
         app.set_unix_time(self.app.workspace().unix_time());
         self.app = app;
+        self.claims = Claims::new(&startup.claims);
         self.receive(startup.stored);
         self.merge_backups();
         self.response.writes.extend(self.storage.compress_plain_runs());

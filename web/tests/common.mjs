@@ -48,5 +48,6 @@ export function assertResultMatchesTerminal(copied, storage) {
   const output = execFileSync(process.env.PAXOSCOPE, ["lesson"], { env, encoding: "utf8" })
   rmSync(dataHome, { recursive: true })
   const [, result] = output.split("\n\n")
-  assert.equal(copied, result)
+  const withoutTime = text => text.replace(/, made \S+Z\./, "")
+  assert.equal(withoutTime(copied), withoutTime(result))
 }

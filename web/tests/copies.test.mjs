@@ -30,9 +30,15 @@ async function answer(page, number) {
   await press(page, "1")
 }
 
+// If the lesson asks whose the work is, as it does after a logout, says that it is the user's.
+async function claimWork(page) {
+  if ((await gridText(page)).includes("Is this your work?")) await press(page, "Enter")
+}
+
 // Returns the numbers of the pages that count as answered in a new tab.
 async function answeredPages(page) {
   const other = await visit(page, "#roles")
+  await claimWork(other)
   await press(other, "End")
   const matches = (await gridText(other)).matchAll(/Page (\d+), \w+ on the first try/g)
   await other.close()
@@ -84,6 +90,7 @@ test("erased answers and deleted runs stay gone after a logout", async () => {
   await answer(page, 6)
   await logOut(page)
   await waitForCopies(page)
+  await claimWork(page)
   await press(page, "End", "z", "y", "q", "5", "Delete", "y")
   const before = await storedEntries(page)
   assert.deepEqual(Object.keys(before).sort(), ["paxoscope/1/latest-progress", PROGRESS])
@@ -147,8 +154,8 @@ test("going Back after a logout erases nothing", async () => {
   await answer(page, 6)
   await page.goto(`${site.url}logout`)
   await page.evaluate(() => history.go(-3))
-  await waitForText(page, "Roles and messages")
-  await press(page, "PageDown")
+  await waitForText(page, "Is this your work?")
+  await press(page, "Enter", "PageDown")
   assert.deepEqual(await answeredPages(page), [6])
 })
 
@@ -168,7 +175,7 @@ for (const [fault, prepare] of Object.entries(BROKEN_DATABASES)) {
     assert.match((await storedEntries(page))[PROGRESS], /Picked/)
     await logOut(page)
     await waitForText(page, "not saved")
-    await press(page, "End")
+    await press(page, "Enter", "End")
     assert.doesNotMatch(await gridText(page), /not saved/)
     assert.deepEqual(await answeredPages(page), [6])
   })
@@ -231,6 +238,9 @@ test("copies that come after the page has started are merged", async () => {
   })
   await press(slow, "1", "End")
   await slow.evaluate(() => finishOpening())
+  // The copies may be another student's, although this student has begun with a blank lesson.
+  await waitForText(slow, "Is this your work? 2 of")
+  await press(slow, "Enter")
   await waitForText(slow, /Page 6, \w+ on the first try.*Page 8, \w+ on the first try/)
 })
 

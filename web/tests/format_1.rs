@@ -24,7 +24,7 @@ fn frozen_folders() -> [PathBuf; 2] {
 
 /// Loads the page at `entry`, and returns the facts of what it opens.
 fn facts_at(entry: HistoryEntry, stored: BTreeMap<String, String>) -> Vec<String> {
-    let startup = Startup { tab_id: "1".to_owned(), prefers_reduced_motion: true, stored, entry };
+    let startup = Startup { tab_id: "1".to_owned(), stored, entry, ..Startup::default() };
     let mut tab = Tab::default();
     tab.handle(Duration::ZERO, Event::Start(startup));
     let mut facts = facts::of_open_work(tab.app());

@@ -85,7 +85,8 @@ export function testReloads(browserName, openTab) {
     await tab.waitForText("Page 6, wrong on the first try")
   }
 
-  async function assertFirstReleaseProgressOpens(tab) {
+  // The first visit to each lesson asks whose the work is.
+  async function assertFirstReleaseProgressOpens(tab, { isFirstVisit } = { isFirstVisit: true }) {
     await tab.goTo("#slides")
     await tab.waitForText("32 of 39")
     for (const [fragment, outcomes] of [
@@ -93,6 +94,10 @@ export function testReloads(browserName, openTab) {
       ["#week5", ["right on the first try: Right", "(answered: All of them)", "without help: Alone", "not solved: Mistake"]],
     ]) {
       await tab.goTo(fragment)
+      if (isFirstVisit) {
+        await tab.waitForText("Is this your work?")
+        await tab.type(" ")
+      }
       await tab.pressEnd()
       for (const outcome of outcomes) await tab.waitForText(outcome)
     }
@@ -118,7 +123,7 @@ export function testReloads(browserName, openTab) {
     for (const run of runsIn(FIRST_RELEASE_STORAGE)) await assertRunReopens(tab, run)
     await assertFirstReleaseProgressOpens(tab)
     await tab.reload()
-    await assertFirstReleaseProgressOpens(tab)
+    await assertFirstReleaseProgressOpens(tab, { isFirstVisit: false })
     assert.deepEqual(runsIn(await storageOf(tab)), runsIn(FIRST_RELEASE_STORAGE))
   })
 

@@ -50,7 +50,7 @@ fn assert_copy_plays_like(lesson: &Lesson) {
         }
         press(&mut apps, "page-down");
     }
-    let [original, copy] = apps.each_ref().map(|app| guide(app).result_report());
+    let [original, copy] = apps.each_ref().map(|app| guide(app).result_to_hand_in(0));
     assert_eq!(original.is_some(), lesson.exercises().next().is_some(), "{}", lesson.id);
     assert_eq!(original, copy);
 }

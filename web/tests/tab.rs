@@ -27,6 +27,7 @@ const PHONE: Layout = Layout::Compact { size: (52, 18), text_width: 42 };
 #[derive(Clone, Default)]
 struct Browser {
     storage: Rc<RefCell<BTreeMap<String, String>>>,
+    claims: Rc<RefCell<Vec<String>>>,
 }
 
 struct TestTab {
@@ -55,6 +56,8 @@ impl Browser {
         static NEXT_ID: AtomicU32 = AtomicU32::new(1000);
         let startup = Startup {
             tab_id: NEXT_ID.fetch_add(1, Ordering::Relaxed).to_string(),
+            random_seed: NEXT_ID.fetch_add(1, Ordering::Relaxed).into(),
+            claims: self.claims.borrow().clone(),
             prefers_reduced_motion: false,
             stored: self.storage.borrow().clone(),
             entry: entry.clone(),
@@ -82,6 +85,7 @@ impl TestTab {
     fn send_after(&mut self, elapsed: Duration, event: Event) {
         self.response = self.inner.handle(elapsed, event);
         self.browser.storage.borrow_mut().append(&mut self.response.writes);
+        self.browser.claims.borrow_mut().extend(self.response.claim.map(String::from));
         match self.response.history.take() {
             Some(HistoryUpdate::Push(entry)) => self.history.push(entry),
             Some(HistoryUpdate::Replace(entry)) => *self.history.last_mut().unwrap() = entry,
@@ -250,8 +254,48 @@ fn result_can_be_copied_after_a_reload_and_from_a_bookmark() {
                   fixture/1, wrong on the first try: Who is active? (answered: Only L1.) [v7348cb]\n\
                   fixture/2, solved with steps shown: First task [v800704]\n\
                   fixture/3, solved with steps shown: Second task [v568459]\n";
+    let code = browser.claims.borrow()[0].clone();
+    let result = format!("{report}Result {code}, made 1970-01-01T00:00:00Z.\n");
     for tab in [tab.reload(), browser.open("#fixture"), tab] {
-        assert_eq!(tab.response.screen.result.as_deref(), Some(report));
+        assert_eq!(tab.response.screen.result.as_ref(), Some(&result));
+    }
+}
+
+#[test]
+fn corrected_key_is_announced_after_the_student_has_claimed_their_work() {
+    let browser = Browser::with_lesson();
+    browser.open("#fixture").tap("Only L1.");
+    browser.claims.borrow_mut().clear();
+    let mut tab = browser.open("");
+    let text =
+        LESSON.replace("Only L1.", "@").replace("Neither.", "Only L1.").replace('@', "Neither.");
+    tab.send(Event::OpenFile { name: "lesson.ron".to_owned(), text });
+    assert!(
+        tab.text().contains("Is this your work? 1 of 3") && !tab.text().contains("has changed")
+    );
+    tab.press("enter");
+    assert!(tab.text().contains("Look again at the right answer"), "{}", tab.text());
+}
+
+#[test]
+fn no_key_gets_past_the_question_of_whose_work_it_is() {
+    let browser = Browser::with_lesson();
+    browser.open("#fixture").press("1 end");
+    browser.claims.borrow_mut().clear();
+    let stored = browser.stored("progress/fixture");
+    let keys = BINDINGS.iter().map(|binding| binding.key.to_string());
+    for key in keys.filter(|key| !["Enter", "Space"].contains(&key.as_str())) {
+        let mut tab = browser.open("#fixture");
+        for event in [
+            Event::Key(key.clone()),
+            Event::Paste("/quorum".to_owned()),
+            Event::Key("esc".to_owned()),
+        ] {
+            tab.send(event);
+            assert_eq!(tab.response.screen.result, None, "{key}");
+        }
+        assert_eq!(browser.stored("progress/fixture"), stored, "{key}");
+        assert!(browser.claims.borrow().is_empty(), "{key}");
     }
 }
 
@@ -299,6 +343,7 @@ fn tab_continues_from_the_progress_that_another_tab_has_saved() {
     let attempts = |text: &str| LessonProgress::parse(key, text).unwrap().attempts;
     let text = browser.stored(key);
     assert_eq!(attempts(&text).len(), 1);
+    idle.send(Event::Claims(browser.claims.take()));
     idle.send(Event::StoredByOtherTab([(key.to_owned(), text.clone())].into()));
     idle.press("> >");
     assert_ne!(browser.stored(key), text);

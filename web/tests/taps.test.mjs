@@ -37,8 +37,10 @@ async function pointOn(page, part, label, fraction = 0.5) {
   return [x + fraction * width, y + height / 2]
 }
 
+// Returns the stored progress, without its random codes.
 const storedProgress = page => page.evaluate(() =>
-  Object.entries(localStorage).filter(([key]) => key.includes("/progress/")).sort())
+  Object.entries(localStorage).filter(([key]) => key.includes("/progress/"))
+    .map(([key, text]) => [key, text.replace(/code: "\w+"/, "")]).sort())
 
 // Asserts that a double or triple tap leaves the same screen and the same saved progress as a single tap.
 // `prepare` gets a new page, and returns the point to tap.
@@ -54,6 +56,39 @@ async function assertDoubleTapCountsOnce(fragment, device, prepare) {
 
 test("a double tap on a message doesn't deliver the reply too", async () => {
   await assertDoubleTapCountsOnce("#leader-election/4", PHONE, page => pointOn(page, "#messages", "3 L1 → A2"))
+})
+
+test("a double tap on a message in a prompt doesn't deliver it too", async () => {
+  await assertDoubleTapCountsOnce("#common-bugs/2", PHONE, async page => {
+    for (const [part, label] of [["#messages", "L0 → A0"], ["#toolbar", "duplicate"]]) {
+      await page.locator(`${part} button`, { hasText: label }).first().dispatchEvent("click")
+    }
+    return pointOn(page, "#messages", "L0 → A1")
+  })
+})
+
+// Each button that gives help, with a URL fragment, and the keys after which the button is offered.
+const HELP_BUTTONS = [
+  ["hint", "#roles/4", []],
+  ["show a step", "#roles/4", ["H", "H", "H"]],
+  ["show the answer", "#roles/6", ["1"]],
+]
+
+for (const [label, fragment, keys] of HELP_BUTTONS) {
+  test(`a double tap on "${label}" counts once`, async () => {
+    await assertDoubleTapCountsOnce(fragment, PHONE, async page => {
+      await press(page, ...keys)
+      return pointOn(page, "#toolbar", label)
+    })
+  })
+}
+
+test("a double click on a dot delivers only that message", async () => {
+  await assertDoubleTapCountsOnce("#sandbox", WITH_MOUSE, async page => {
+    await press(page, ">", "s", "Enter", "s", "Enter", "s", "Enter", ">", "p", "Enter")
+    await page.keyboard.type(":deliver L1>A0 p1a; deliver A0>L1 p1b; deliver L1>A1 p1a; deliver A1>L1 p1b\n")
+    return positionOf(page, "●●")
+  })
 })
 
 test("a second tap after a short pause delivers the reply", async () => {

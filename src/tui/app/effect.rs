@@ -26,6 +26,9 @@ pub enum Effect {
     /// Delete the stored copy of this lesson, which the app has removed from its library. This
     /// happens only in a browser, because in a terminal the user manages the lessons' files.
     DeleteLesson(Arc<Lesson>),
+    /// Remember that the work in the open lesson is the current user's. This happens only in a
+    /// browser, in response to [`App::set_work_in_doubt`](super::App::set_work_in_doubt).
+    ClaimLessonWork,
     /// Write the run to a file that the user has named. An existing file may be replaced only if it
     /// contains a run.
     WriteFile {

@@ -11,8 +11,10 @@ use crate::tui::app::handlers::{autoplay, save_as};
 use crate::tui::app::input::InputDevice;
 use crate::tui::app::library::{ContentLibrary, SaveData, SaveFileKey};
 use crate::tui::app::notice::Notice;
-use crate::tui::app::overlay::lists::{replace_file_picker, update_run_statuses};
-use crate::tui::app::overlay::menus;
+use crate::tui::app::overlay::lists::{
+    replace_file_picker, update_run_statuses, whose_work_picker,
+};
+use crate::tui::app::overlay::{Overlay, menus};
 use crate::tui::app::panel::{PanelFit, PanelTab};
 use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::FreePlay;
@@ -157,6 +159,23 @@ impl App {
     /// not saved until its next change.
     pub fn set_file_removed(&mut self, file: SaveFileKey, is_removed: bool) {
         self.workspace.save_status_mut().set_removed(file, is_removed);
+    }
+
+    /// Sets whether the work in the lesson on screen may be someone else's. While it may, the app
+    /// asks whose it is, and the user can only claim it, erase it or leave.
+    pub fn set_work_in_doubt(&mut self, is_in_doubt: bool) {
+        let is_asking = self.overlay().is_some_and(Overlay::is_choice_required);
+        if is_asking == is_in_doubt || matches!(self.overlay(), Some(Overlay::Help(_))) {
+            return;
+        }
+        self.overlays.close();
+        let lesson = self.session().and_then(Session::frame).map(|frame| &frame.lesson);
+        if let Some(lesson) = lesson.filter(|_| is_in_doubt)
+            && let Some(progress) = self.workspace.library().lesson_progress(lesson)
+        {
+            self.overlays.open(whose_work_picker(lesson, progress));
+            self.notice = Notice::default();
+        }
     }
 
     /// Tells the user the outcome of an effect. If the outcome requires a decision, such as whether

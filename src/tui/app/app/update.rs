@@ -75,6 +75,7 @@ impl App {
             OpenLessonAtStart(lesson) => return open::lesson_at_start(workspace, &lesson),
             OpenFaqEntry(lesson, page) => return open::faq_entry(workspace, &lesson, page),
             EraseLessonWork => workspace.session_mut()?.erase_lesson_work(),
+            ClaimLessonWork => return self.claim_lesson_work(),
             RemoveLesson(lesson) => return self.remove_lesson(lesson),
 
             SaveAs { name, may_replace } => {
@@ -200,6 +201,14 @@ impl App {
         let state = self.workspace.session()?.run().state();
         let search = self.overlays.enter_reach_question(question, state)?;
         search.map_or(Ok(FollowUp::Nothing), |search| self.update(search))
+    }
+
+    fn claim_lesson_work(&mut self) -> UpdateResult {
+        // Show the notice that the question has replaced, such as the news of a corrected key.
+        if let Some(notice) = self.workspace.session()?.opening_notice() {
+            self.notify(notice);
+        }
+        Ok(FollowUp::Effect(Effect::ClaimLessonWork))
     }
 
     fn remove_lesson(&mut self, lesson: Arc<Lesson>) -> UpdateResult {

@@ -90,6 +90,8 @@ pub enum AppCommand {
     AskToEraseLessonWork,
     /// Erase the student's work in the open lesson, and go to its start.
     EraseLessonWork,
+    /// Keep the work in the open lesson, because the student has said that it is theirs.
+    ClaimLessonWork,
     /// Open the lesson's page with this 1-based number on its own, as an FAQ entry.
     OpenFaqEntry(Arc<Lesson>, usize),
     /// Open the saved run with this file stem.

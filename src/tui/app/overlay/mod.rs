@@ -87,6 +87,11 @@ impl Overlay {
         matches!(self, Self::FaultMenu(_) | Self::Picker(_) | Self::Options(_))
     }
 
+    /// Returns `true` for a list that [requires a choice](Picker::is_choice_required).
+    pub(super) const fn is_choice_required(&self) -> bool {
+        matches!(self, Self::Picker(picker) if picker.is_choice_required())
+    }
+
     /// Returns the overlay's input field, if it has one.
     pub fn text_input(&self) -> Option<&TextInput> {
         match self {
@@ -110,6 +115,9 @@ impl Overlay {
         {
             *self = covered;
             return Ok(None);
+        }
+        if command == Some(AppCommand::Cancel) && self.is_choice_required() {
+            return Ok(Some(AppCommand::Quit));
         }
         Ok(command)
     }
@@ -198,7 +206,7 @@ impl Overlay {
             Self::Picker(picker) => {
                 let mut hints = vec![select, confirm(picker.confirm_label())];
                 hints.extend_from_slice(picker.shortcuts());
-                (hints, "close")
+                (hints, if picker.is_choice_required() { "home" } else { "close" })
             }
             Self::TargetPrompt(prompt) => (prompt.key_hints(device), "cancel"),
             Self::CommandLine(line) => (line.key_hints(), "cancel"),

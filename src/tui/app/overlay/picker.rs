@@ -36,6 +36,8 @@ pub struct Picker {
     word_sets: Vec<Vec<WordSet>>,
     open_folder: Option<String>,
     entry_from_typed_text: Option<fn(&str) -> Option<PickerEntry>>,
+    /// Whether closing the list without a choice also leaves the session below it.
+    is_choice_required: bool,
 }
 
 /// The text in the filter of a [`Picker`], and its selected row.
@@ -218,6 +220,12 @@ impl Picker {
         self
     }
 
+    /// Makes the list leave the session below it if it is closed without a choice.
+    pub(crate) const fn with_choice_required(mut self) -> Self {
+        self.is_choice_required = true;
+        self
+    }
+
     /// Lets `build` make an entry from the text in the filter, such as "Step 12" from `12`. That
     /// entry is listed first.
     pub(crate) fn with_entry_from_typed_text(
@@ -256,6 +264,11 @@ impl Picker {
     /// bottom.
     pub const fn is_paged(&self) -> bool {
         self.is_paged
+    }
+
+    /// Returns `true` if the session below can't be used until the user has made a choice.
+    pub const fn is_choice_required(&self) -> bool {
+        self.is_choice_required
     }
 
     /// Returns `true` if the user types a question into the filter, as in the FAQ.

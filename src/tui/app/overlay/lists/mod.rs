@@ -11,6 +11,7 @@ use crate::engine::protocol::{Bug, ProtocolOptions};
 use crate::engine::sim::{Action, OptionChange, SetChange};
 use crate::engine::timeline::RunTree;
 use crate::engine::wording::format_count;
+use crate::lesson::LessonProgress;
 use crate::lesson::format::{Lesson, escape_markdown};
 use crate::lesson::pseudocode_with_lesson_links;
 use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Menu};
@@ -159,6 +160,22 @@ pub(crate) fn erase_lesson_work_picker() -> Picker {
         ("No, keep them", AppCommand::Cancel),
         ("Yes, erase them", AppCommand::EraseLessonWork),
     )
+}
+
+/// Returns a picker that asks whether the `progress` in `lesson` is the user's own. It has no
+/// shortcut for erasing, because it can open while the user is pressing other keys.
+pub(crate) fn whose_work_picker(lesson: &Lesson, progress: &LessonProgress) -> Picker {
+    let total = lesson.exercises().count();
+    let finished = total - progress.unfinished_count(lesson);
+    let exercises = format_count(total, "exercise", "exercises");
+    let question = format!("Is this your work? {finished} of {exercises} finished");
+    let entry =
+        |label, command, key_label| PickerEntry::new(label, command).with_confirm_label(key_label);
+    let entries = vec![
+        entry("Yes, keep it", AppCommand::ClaimLessonWork, "keep"),
+        entry("No, someone else did it. Erase it", AppCommand::EraseLessonWork, "erase"),
+    ];
+    Picker::new(question, entries).with_choice_required()
 }
 
 /// Returns a picker that asks whether to replace the run in the file `name`.
