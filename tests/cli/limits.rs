@@ -60,6 +60,7 @@ const ROWS: &[(&str, &str, &[&str])] = &[
     ("A link | Characters, if it holds a lesson", "web/src/link.rs", &["const MAX_LESSON_LINK_BYTES", "="]),
     ("A link | Size", "web/src/link.rs", &["const MAX_FILE_BYTES", "="]),
     ("The web page", "web/script/storage.js", &["const MAX_CHARACTERS_OF_RUNS", "="]),
+    ("An email", "src/cli/tally/submission.rs", &["const MAX_EMAIL_DEPTH", "="]),
     ("A log | Size", "src/cli/log_check/parse.rs", &["const MAX_LOG_LINE_BYTES", "="]),
     ("A log | Acceptors", "src/cli/log_check/cluster.rs", &["const MAX_LOG_ACCEPTORS", "="]),
     ("A figure | Columns", EXPORT, &["const MAX_SCREEN_SIZE", "="]),
