@@ -11,9 +11,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::time::SystemTime;
 
 use itertools::Itertools;
+use jiff::civil::DateTime;
 
 use super::parse::ResultLine;
 use crate::engine::wording::format_count;
@@ -51,7 +51,7 @@ struct ExerciseCounts {
     /// A heading is a page number and a title.
     headings: BTreeMap<(usize, String), usize>,
     /// When the earliest result with such a line was made, even if that result doesn't count.
-    earliest_time: Option<SystemTime>,
+    earliest_time: Option<DateTime>,
 }
 
 impl Tally {
@@ -62,7 +62,7 @@ impl Tally {
 
     /// Counts `line` `count` times. `time` is when the earliest result with that line was made. It
     /// dates the line's row even if `count` is 0.
-    pub(super) fn add_lines(&mut self, line: &ResultLine, count: usize, time: Option<SystemTime>) {
+    pub(super) fn add_lines(&mut self, line: &ResultLine, count: usize, time: Option<DateTime>) {
         let id = line.version.clone().map_or(ExerciseId::Page(line.head.page), ExerciseId::Version);
         let lesson = self.lessons.entry(line.head.lesson.clone()).or_default();
         let counts = lesson.exercises.entry(id).or_default();
@@ -132,9 +132,8 @@ impl ExerciseCounts {
 
     /// Returns `, version 3f9a07, first seen 2027-01-08`, without the date if none is known.
     fn describe_version(&self, version: &str) -> String {
-        let time = self.earliest_time.map(|time| humantime::format_rfc3339(time).to_string());
-        match time.as_ref().and_then(|time| time.split_once('T')) {
-            Some((date, _)) => format!(", version {version}, first seen {date}"),
+        match self.earliest_time {
+            Some(time) => format!(", version {version}, first seen {}", time.date()),
             None => format!(", version {version}"),
         }
     }

@@ -5,10 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::time::SystemTime;
 
 use indexmap::IndexSet;
 use itertools::{Itertools, izip};
+use jiff::civil::DateTime;
 
 use super::counts::Tally;
 use super::parse::{ResultLine, Stamp};
@@ -131,7 +131,7 @@ impl<'a> Inbox<'a> {
 }
 
 impl Entry<'_> {
-    fn time(&self) -> Option<SystemTime> {
+    fn time(&self) -> Option<DateTime> {
         self.stamp.map(|stamp| stamp.time)
     }
 }

@@ -11,10 +11,10 @@
 //! last line also holds the result's [`Stamp`].
 
 use std::borrow::Cow;
-use std::time::SystemTime;
 
 use anstream::adapter::strip_str;
 use itertools::Itertools;
+use jiff::civil::DateTime;
 use strum::VariantArray;
 
 use crate::engine::syntax::is_unprintable;
@@ -36,7 +36,7 @@ pub(super) struct StudentResult {
 #[derive(Clone, Copy)]
 pub(super) struct Stamp {
     pub(super) code: ResultCode,
-    pub(super) time: SystemTime,
+    pub(super) time: DateTime,
 }
 
 /// One student's line for one question or task.
@@ -202,7 +202,8 @@ fn stamp_at_start(text: &str) -> Option<Stamp> {
     read("Result")?;
     let code = read(&"_".repeat(ResultCode::DIGITS))?.parse().ok()?;
     read("made")?;
-    let time = humantime::parse_rfc3339(&read("____-__-__T__:__:__Z")?).ok()?;
+    let time = read("____-__-__T__:__:__")?.parse().ok()?;
+    read("Z")?;
     Some(Stamp { code, time })
 }
 

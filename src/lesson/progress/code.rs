@@ -7,12 +7,9 @@
 
 use std::fmt;
 use std::str::FromStr;
-use std::time::{Duration, UNIX_EPOCH};
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
-/// The last second that has a year of four digits, counted from the Unix epoch.
-const LAST_PRINTABLE_TIME: u64 = 253_402_300_799;
 
 /// A random code for a student's work in one lesson. It says nothing about the student or the
 /// computer. `paxoscope tally` counts only the latest result with each code.
@@ -36,10 +33,10 @@ impl ResultCode {
 
     /// Returns the last line of a result that is shown or printed at `unix_time`, with its newline.
     pub fn result_line(self, unix_time: u64) -> String {
-        let time = UNIX_EPOCH + Duration::from_secs(unix_time.min(LAST_PRINTABLE_TIME));
+        let time = Timestamp::from_second(unix_time as i64).unwrap_or_default();
         // The period keeps the time from becoming part of the next lesson's id if a course system
         // removes the line breaks.
-        format!("Result {self}, made {}.\n", humantime::format_rfc3339_seconds(time))
+        format!("Result {self}, made {time}.\n")
     }
 }
 
