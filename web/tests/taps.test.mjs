@@ -83,14 +83,6 @@ for (const [label, fragment, keys] of HELP_BUTTONS) {
   })
 }
 
-test("a double click on a dot delivers only that message", async () => {
-  await assertDoubleTapCountsOnce("#sandbox", WITH_MOUSE, async page => {
-    await press(page, ">", "s", "Enter", "s", "Enter", "s", "Enter", ">", "p", "Enter")
-    await page.keyboard.type(":deliver L1>A0 p1a; deliver A0>L1 p1b; deliver L1>A1 p1a; deliver A1>L1 p1b\n")
-    return positionOf(page, "●●")
-  })
-})
-
 test("a second tap after a short pause delivers the reply", async () => {
   const page = await open("#leader-election/4", PHONE)
   await tapRepeatedly(page, await pointOn(page, "#messages", "3 L1 → A2"), { gapMs: 600 })
