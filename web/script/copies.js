@@ -61,7 +61,8 @@ async function synchronizeCopies() {
   const earlier = copies.filter(copy => !isCurrent(copy)).sort((first, second) => parseInt(second.generation) - parseInt(first.generation))
   const restored = earlier.filter(putBack)
   const copiedTexts = new Map(copies.filter(isCurrent).map(({ key, text }) => [key, text]))
-  // If the generation is older than this tab, an older page may have removed entries unnoticed.
+  // If the generation is older than this tab, remove the copies of missing entries. That repairs a
+  // removal that has missed the database, for example because its transaction was aborted.
   const possiblyRemoved = generation === generationAtLoad ? copiedTexts.keys() : []
   for (const key of new Set([...storedKeys(), ...possiblyRemoved])) {
     if (storedText(key) !== copiedTexts.get(key)) copyEntry(store, generation, key)
@@ -89,6 +90,7 @@ function updateCopies(keys) {
   if (keys.length === 0) return
   unlessBlocked(() => {
     const store = openStore()
+    store.transaction.addEventListener("abort", restoreCopies)
     for (const key of keys) copyEntry(store, synchronizedGeneration, key)
     // Commit now, because the browser aborts an open transaction when the tab is closed.
     store.transaction.commit()
@@ -101,14 +103,8 @@ function copyEntry(store, generation, key) {
   else store.delete([generation, key])
 }
 
-// Starts to keep the copies up to date. That includes the changes of other tabs, because a tab with
-// an older version of Paxoscope makes no copies.
 function keepCopies() {
   generationAtLoad = unlessBlocked(() => localStorage.getItem(GENERATION_KEY))
-  addEventListener("storage", ({ key, newValue }) => {
-    const isRemoval = newValue === null
-    updateCopies(ownKeys([key]).filter(ownKey => isRemoval || storedText(ownKey)))
-  })
   restoreCopies()
 }
 
@@ -118,10 +114,21 @@ async function openDatabase() {
   const connection = await resultOf(request)
   // The browser closes the connection if the user deletes the site's data, for example.
   connection.onclose = () => { database = synchronizedGeneration = undefined }
+  // Let another page delete or upgrade the database. Its request would otherwise wait for this tab,
+  // and keep new tabs from opening the database.
+  connection.onversionchange = () => {
+    connection.close()
+    connection.onclose()
+  }
   return connection
 }
 
-const openStore = () => database.transaction(STORE_NAME, "readwrite").objectStore(STORE_NAME)
+function openStore() {
+  const transaction = database.transaction(STORE_NAME, "readwrite")
+  // After an abort, as on a full disk, some copies are out of date.
+  transaction.addEventListener("abort", () => { synchronizedGeneration = undefined })
+  return transaction.objectStore(STORE_NAME)
+}
 
 function resultOf(request) {
   return new Promise((resolve, reject) => {

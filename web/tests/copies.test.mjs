@@ -244,21 +244,56 @@ test("copies that come after the page has started are merged", async () => {
   await waitForText(slow, /Page 6, \w+ on the first try.*Page 8, \w+ on the first try/)
 })
 
-test("an open tab copies what an older page answers or erases", async () => {
-  const page = await open("#roles/6")
-  const blank = (await storedEntries(page))[PROGRESS]
-  await press(page, "1", "q")
-  const answered = (await storedEntries(page))[PROGRESS]
-  await page.close()
-  for (const [text, expected] of [[blank, []], [answered, [6]]]) {
-    const [watcher, older] = [await visit(page, ""), await openBeside(page, "other")]
-    await waitForCopies(watcher)
-    await older.evaluate(([key, text]) => localStorage.setItem(key, text), [PROGRESS, text])
-    await waitForCopies(watcher)
-    await watcher.close()
+// Each of these runs in the browser. It returns `false` if its request is blocked.
+const DATABASE_CHANGES = {
+  deletes: () => new Promise(resolve =>
+    Object.assign(indexedDB.deleteDatabase("paxoscope"), { onsuccess: () => resolve(true), onblocked: () => resolve(false) })),
+  upgrades: () => new Promise(resolve =>
+    Object.assign(indexedDB.open("paxoscope", 2), { onsuccess: () => resolve(true), onblocked: () => resolve(false) })),
+}
+
+for (const [change, request] of Object.entries(DATABASE_CHANGES)) {
+  test(`answers survive a logout after another page ${change} the database of an open tab`, async () => {
+    const page = await open("")
+    const isGranted = await (await openBeside(page, "other")).evaluate(request)
+    const later = await visit(page, "#roles/6")
+    await press(later, "1")
+    await later.waitForTimeout(300)
+    await later.close()
+    await page.close()
     await logOut(page)
-    assert.deepEqual(await answeredPages(page), expected)
-  }
+    assert.deepEqual([isGranted, await answeredPages(page)], [true, [6]])
+  })
+}
+
+test("an answer whose copy was aborted survives a logout", async () => {
+  const page = await open("#roles/6")
+  await waitForCopies(page)
+  await page.evaluate(() => {
+    const { commit } = IDBTransaction.prototype
+    IDBTransaction.prototype.commit = function () {
+      IDBTransaction.prototype.commit = commit
+      this.abort()
+    }
+  })
+  await press(page, "1")
+  await waitForCopies(page)
+  await logOut(page)
+  assert.deepEqual(await answeredPages(page), [6])
+})
+
+test("an answer survives if another page removes the keys one by one while its tab is open", async () => {
+  const page = await open("#roles/6")
+  await press(page, "1")
+  const other = await openBeside(page, "other")
+  await other.evaluate(async () => {
+    // The id of the generation goes last, so the open tab can't tell that a clearing has begun.
+    for (const key of Object.keys(localStorage).sort()) {
+      localStorage.removeItem(key)
+      await new Promise(resolve => setTimeout(resolve, 100))
+    }
+  })
+  assert.deepEqual(await answeredPages(page), [6])
 })
 
 test("a tab that is waiting for the copies doesn't overwrite another tab's answer", async () => {
@@ -272,32 +307,15 @@ test("a tab that is waiting for the copies doesn't overwrite another tab's answe
   assert.deepEqual(await answeredPages(blank), [6, 8])
 })
 
-test("the late news of a write doesn't remove the copy of an entry that has been cleared since", async () => {
-  const page = await open("#roles/6")
-  await press(page, "1")
-  await page.evaluate(key => {
-    const newValue = localStorage.getItem(key)
-    localStorage.clear()
-    dispatchEvent(new StorageEvent("storage", { key, newValue }))
-  }, PROGRESS)
+test("a run stays gone after a logout, even if its removal has missed the database", async () => {
+  const page = await open("#sandbox")
+  await press(page, "c", "A", "1", "q")
   await waitForCopies(page)
-  await page.close()
+  await page.goto(`${site.url}other`)
+  await page.evaluate(() => localStorage.removeItem(Object.keys(localStorage).find(key => key.includes("/run/"))))
+  const next = await visit(page, "")
+  await waitForCopies(next)
+  await next.close()
   await logOut(page)
-  assert.deepEqual(await answeredPages(page), [6])
-})
-
-test("a run that an older page deletes stays gone, whether a tab was open or was opened later", async () => {
-  for (const isTabOpen of [true, false]) {
-    const page = await open("#sandbox")
-    await press(page, "c", "A", "1", "q")
-    await waitForCopies(page)
-    if (!isTabOpen) await page.close()
-    const older = await openBeside(page, "other")
-    await older.evaluate(() => localStorage.removeItem(Object.keys(localStorage).find(key => key.includes("/run/"))))
-    const watcher = isTabOpen ? page : await visit(page, "")
-    await waitForCopies(watcher)
-    await watcher.close()
-    await logOut(page)
-    assert.deepEqual(await storedEntries(await visit(page, "")), {})
-  }
+  assert.deepEqual(await storedEntries(await visit(page, "")), {})
 })
