@@ -21,7 +21,8 @@ use crate::deflate;
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";
 const LESSON_PREFIX: &str = "lesson/";
-/// The key of a backup continues with a tab's id, a slash, and the key of the original entry.
+/// The key of a backup continues with an id, a slash, and the key of the original entry. The id is a
+/// tab's or, if `script/copies.js` has made the backup, a generation's. Both sort by time.
 const BACKUP_PREFIX: &str = "unreadable/";
 /// The key of a special entry, whose value is the key of the most recently saved lesson progress.
 /// This entry is needed because local storage has no modification times.
@@ -159,6 +160,9 @@ pub(crate) struct LocalStorage {
     /// What each entry of progress was before this tab's latest changes to it. If those changes are
     /// `unwritten`, this is what the storage still holds.
     baselines: Entries,
+    /// For each run that has a new name but hasn't been saved under it, the key of the entry that
+    /// still holds its steps.
+    origins: BTreeMap<SaveFileKey, String>,
 }
 
 impl LocalStorage {
@@ -206,8 +210,11 @@ impl LocalStorage {
                 Some(run @ SaveFileKey::Run(_)) => {
                     let is_open = app.workspace().files_of_open_sessions().any(|file| *file == run);
                     if own.is_some() || is_open && !text.is_empty() {
-                        let new_key = storage_key(&app.give_run_new_file(&run));
-                        writes.extend(own.map(|own| (new_key, own.clone())));
+                        let renamed = app.give_run_new_file(&run);
+                        match own {
+                            Some(own) => _ = writes.insert(storage_key(&renamed), own.clone()),
+                            None => _ = self.origins.insert(renamed, key.clone()),
+                        }
                     }
                 }
                 Some(SaveFileKey::LessonProgress(_)) => {
@@ -223,13 +230,22 @@ impl LocalStorage {
         pass_to_app(&changes, app);
         self.entries.extend(changes);
         self.entries.retain(|_, text| !text.is_empty());
+        self.mark_runs_without_origin(app);
         writes
     }
 
+    /// Marks a renamed run as not saved while the entry that held its steps is missing.
+    fn mark_runs_without_origin(&self, app: &mut App) {
+        for (run, origin) in &self.origins {
+            app.set_file_removed(run.clone(), !self.entries.contains_key(origin));
+        }
+    }
+
     /// Forgets the run `name`, and returns the write that removes its entry.
-    pub(crate) fn delete_run(&mut self, name: &str) -> Entries {
+    pub(crate) fn delete_run(&mut self, name: &str, app: &mut App) -> Entries {
         let key = storage_key(&SaveFileKey::Run(name.to_owned()));
         self.entries.remove(&key);
+        self.mark_runs_without_origin(app);
         Entries::from([(key, String::new())])
     }
 
@@ -250,9 +266,8 @@ impl LocalStorage {
     /// Merges each backup of progress that now parses into that progress, and removes the backup.
     /// Passes the result to `app`, and returns the writes that store it.
     ///
-    /// A tab with an older version of Paxoscope makes such a backup when it can't read what this
-    /// version has saved. Don't call this while the user may be working in that tab, because its
-    /// next save could overwrite the merged progress. `script/copies.js` makes backups too.
+    /// An older version of Paxoscope has made such a backup if it couldn't read the progress.
+    /// `script/copies.js` makes one if a copy comes back after newer progress has been stored.
     pub(crate) fn merge_backups(&mut self, app: &mut App) -> Entries {
         let backups = self.entries.keys().filter(|key| key.starts_with(BACKUP_PREFIX));
         let mut writes = Entries::new();
@@ -270,12 +285,10 @@ impl LocalStorage {
 
     /// Returns the key of the progress that `backup_key` is a backup of, and the merged progress.
     fn merged_with_backup(&self, backup_key: &str) -> Option<(String, LessonProgress)> {
-        let (_tab_id, key) = backup_key.strip_prefix(BACKUP_PREFIX)?.split_once('/')?;
+        let (_id, key) = backup_key.strip_prefix(BACKUP_PREFIX)?.split_once('/')?;
         let backup = self.entries.get(backup_key).filter(|_| key.starts_with(PROGRESS_PREFIX))?;
         let parse = |text| LessonProgress::parse(key, text).ok();
         let merged = match self.entries.get(key) {
-            // Keep the backup for now, because the older tab is about to overwrite the original.
-            Some(text) if text == backup => return None,
             Some(text) => parse(text)?.with_backup(&parse(backup)?),
             None => parse(backup)?,
         };
@@ -297,6 +310,7 @@ impl LocalStorage {
                 data.to_ron()
             }
         };
+        self.origins.remove(&data.file_key());
         self.keys_written_here.insert(key.clone());
         self.entries.insert(key.clone(), entry.clone());
         writes.insert(key, entry);

@@ -329,7 +329,7 @@ impl Tab {
                     self.perform(effects.unwrap_or_default());
                 }
                 Effect::DeleteSavedRun(name) => {
-                    self.response.writes.extend(self.storage.delete_run(&name));
+                    self.response.writes.extend(self.storage.delete_run(&name, &mut self.app));
                     self.report(EffectOutcome::RunDeleted(name));
                 }
                 Effect::DeleteLesson(lesson) => {

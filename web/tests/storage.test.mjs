@@ -183,6 +183,45 @@ for (const [change, keys] of Object.entries({ replaces: ["2", "z"], deletes: ["5
   })
 }
 
+test("two tabs that continue one run without room both store it when a third tab makes room", async () => {
+  const first = await open("#sandbox", { ...DESKTOP, reducedMotion: "reduce" })
+  await press(first, "c", "A", "0")
+  const second = await openBeside(first, "")
+  await waitForText(second, "Saved runs")
+  await press(second, "2")
+  await waitForText(second, "A0 crashes")
+  const third = await openBeside(first, "other")
+  await third.evaluate(() => localStorage.setItem("paxoscope/1/run/large", "deflate,".padEnd(3_000_000, "x")))
+  const tabs = [[first, "1"], [second, "2"]]
+  for (const [page, acceptor] of tabs) {
+    await page.waitForFunction(() => localStorage.getItem("paxoscope/1/run/large"))
+    await press(page, "c", "A", acceptor)
+    await waitForText(page, "not saved")
+  }
+  await third.evaluate(() => localStorage.removeItem("paxoscope/1/run/large"))
+  for (const [page] of tabs) await waitForText(page, "Everything is saved now.")
+  for (const [page, acceptor] of tabs) {
+    await page.reload()
+    await waitForText(page, `A${acceptor} crashes`)
+  }
+})
+
+test("a run that another tab continues and then deletes is marked as not saved until its next change", async () => {
+  const page = await open("#sandbox")
+  await press(page, "c", "A", "0")
+  const other = await openBeside(page, "")
+  await waitForText(other, "Saved runs")
+  await press(other, "2", "c", "A", "2")
+  await page.waitForTimeout(300)
+  assert.doesNotMatch(await gridText(page), /not saved/)
+  await press(other, "q", "5", "Delete", "y")
+  await waitForText(page, "not saved")
+  await press(page, "c", "A", "1")
+  assert.doesNotMatch(await gridText(page), /not saved/)
+  await page.reload()
+  await waitForText(page, "A1 crashes")
+})
+
 test("an answer that is not saved is kept if another tab saves the lesson", async () => {
   const page = await open("#roles/6")
   const other = await openBeside(page, "#roles/2")
@@ -220,23 +259,4 @@ test("a lesson whose file doesn't fit in the storage is marked as not saved", as
   await dropLesson(page, readFileSync(new URL("../../lessons/slides.ron", import.meta.url), "utf8"), "1 of 39")
   await press(page, "Space")
   assert.match(await gridText(page), /not saved/)
-})
-
-test("a backup that an older page makes is merged only when this tab gets the focus", async () => {
-  const [progress, backup] = ["paxoscope/1/progress/roles", "paxoscope/1/unreadable/1/progress/roles"]
-  const page = await open("#roles/6")
-  const older = await openBeside(page, "other")
-  const store = (key, text) => older.evaluate(([key, text]) => localStorage.setItem(key, text), [key, text])
-  const blank = await page.evaluate(key => localStorage.getItem(key), progress)
-  await press(page, "1")
-  await store(backup, await page.evaluate(key => localStorage.getItem(key), progress))
-  // The older page saves twice, and doesn't notice what this tab has done in between.
-  for (let count = 0; count < 2; count++) {
-    await store(progress, blank)
-    await page.waitForTimeout(300)
-  }
-  await page.evaluate(() => dispatchEvent(new Event("focus")))
-  await press(page, "End")
-  assert.match(await gridText(page), /Page 6, \w+ on the first try/)
-  assert.equal(await page.evaluate(key => localStorage.getItem(key), backup), null)
 })

@@ -457,33 +457,28 @@ fn unreadable_progress_is_backed_up_before_it_is_replaced() {
 }
 
 #[test]
-fn progress_that_an_older_tab_has_moved_to_a_backup_comes_back_once() {
+fn progress_in_a_backup_comes_back_once_with_its_code() {
     const KEY: &str = "progress/fixture";
     const BACKUP: &str = "unreadable/1/progress/fixture";
-    // A tab that is still open learns of the older tab's two writes in either order.
-    for order in [None, Some([KEY, BACKUP]), Some([BACKUP, KEY])] {
+    // The stored progress is blank, has another first try, or is the same as the backup.
+    for later_answer in [None, Some("Neither."), Some("Only L1.")] {
         let browser = Browser::with_lesson();
         let blank = browser.stored(KEY);
+        browser.open("#fixture").tap("Only L1.");
+        let backup = browser.stored(KEY);
+        if later_answer != Some("Only L1.") {
+            browser.storage.borrow_mut().insert(KEY.to_owned(), blank);
+            later_answer.inspect(|answer| browser.open("#fixture").tap(answer));
+        }
+        browser.storage.borrow_mut().insert(BACKUP.to_owned(), backup);
+
         let mut tab = browser.open("#fixture");
-        tab.tap("Only L1.");
-        let writes = BTreeMap::from([(BACKUP, browser.stored(KEY)), (KEY, blank)]);
-        for key in order.unwrap_or([KEY, BACKUP]) {
-            browser.storage.borrow_mut().insert(key.to_owned(), writes[key].clone());
-            if order.is_some() {
-                tab.send(Event::StoredByOtherTab([(key.to_owned(), writes[key].clone())].into()));
-            }
-        }
-        assert_eq!(browser.stored(BACKUP), writes[BACKUP]);
-        match order {
-            Some(_) => tab.send(Event::MergeBackups),
-            None => tab = tab.reload(),
-        }
         tab.press("end");
-        for tab in [&tab, &tab.reload()] {
-            assert!(tab.text().contains("1 wrong on the first try"), "{order:?} {}", tab.text());
-        }
+        let result = tab.reload().response.screen.result.unwrap();
+        assert!(result.contains("1 wrong on the first try"), "{later_answer:?} {result}");
+        assert!(result.contains(&browser.claims.borrow()[0]), "{later_answer:?} {result}");
         tab.press("z y end");
-        assert!(tab.reload().text().contains("1 question: 1 skipped"), "{order:?}");
+        assert!(tab.reload().text().contains("1 question: 1 skipped"), "{later_answer:?}");
     }
 }
 
