@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use super::input::InputError;
-use super::library::SaveData;
+use super::save_data::SaveData;
 use crate::lesson::format::Lesson;
 
 /// A side effect for the caller to perform, because it needs the file system or the terminal.

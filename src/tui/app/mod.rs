@@ -36,6 +36,8 @@ mod overlay;
 mod panel;
 mod plan;
 mod rival_commands;
+mod save_data;
+mod saved_run;
 mod session;
 mod workspace;
 
@@ -49,12 +51,14 @@ pub use input::{
     KeyBinding, KeyGroup, KeyHint, KeyScope, Menu, Move, OptionsMenuValues, ParseKeyError,
     TargetedCommand, key_help_rows,
 };
-pub use library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveData, SaveFileKey, SavedRun};
+pub use library::ContentLibrary;
 pub use overlay::{
     CommandLine, FaultMenu, HelpScreen, OptionsMenu, Overlay, Picker, PickerEntry,
     ReachabilitySearch, Search, TargetPrompt, TextInput,
 };
 pub use panel::{PanelFit, PanelSize, PanelState, PanelTab};
+pub use save_data::{SaveData, SaveFileKey};
+pub use saved_run::{DEFAULT_RUN_TITLE, SavedRun};
 pub use session::guide::{ChoiceRow, Grade, Guide, TextPanel};
 pub use session::{Heading, NoSuchPage, Session};
 pub use workspace::Workspace;

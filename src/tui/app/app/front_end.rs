@@ -9,13 +9,14 @@ use crate::lesson::format::{Lesson, is_lesson_source};
 use crate::tui::app::effect::{Effect, EffectOutcome, FollowUp};
 use crate::tui::app::handlers::{autoplay, save_as};
 use crate::tui::app::input::InputDevice;
-use crate::tui::app::library::{ContentLibrary, SaveData, SaveFileKey};
+use crate::tui::app::library::ContentLibrary;
 use crate::tui::app::notice::Notice;
 use crate::tui::app::overlay::lists::{
     replace_file_picker, update_run_statuses, whose_work_picker,
 };
 use crate::tui::app::overlay::{Overlay, menus};
 use crate::tui::app::panel::{PanelFit, PanelTab};
+use crate::tui::app::save_data::{SaveData, SaveFileKey};
 use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::session::free_play::options::unsafe_settings_reminder;

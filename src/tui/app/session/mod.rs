@@ -13,7 +13,9 @@ use std::time::Duration;
 
 use super::cycle::CycleDirection;
 use super::input::{AppCommand, InputError, Move};
-use super::library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveFileKey, starts_over};
+use super::library::{ContentLibrary, starts_over};
+use super::save_data::SaveFileKey;
+use super::saved_run::DEFAULT_RUN_TITLE;
 use crate::engine::protocol::{Cluster, ProtocolOptions};
 use crate::engine::sim::{Action, ActionKind, Envelope, Setup, SetupError};
 use crate::engine::syntax::{FieldError, FileError, Scenario, has_ron_extension};

@@ -9,7 +9,7 @@ use std::time::Duration;
 use crate::engine::sim::rng::Rng;
 use crate::engine::syntax::Scenario;
 use crate::lesson::ResultCode;
-use crate::tui::app::library::{SaveData, SaveFileKey};
+use crate::tui::app::save_data::{SaveData, SaveFileKey};
 use crate::tui::app::session::free_play::resume;
 use crate::tui::app::session::{Revision, Session};
 

@@ -12,7 +12,8 @@ use std::time::Duration;
 
 use super::effect::{Effect, FollowUp, UpdateResult};
 use super::input::InputError;
-use super::library::{ContentLibrary, SaveData, SaveFileKey};
+use super::library::ContentLibrary;
+use super::save_data::{SaveData, SaveFileKey};
 use super::session::free_play::{FreePlay, experiment, resume};
 use super::session::guide::Guide;
 use super::session::{Session, load_scenario};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::tui::app::effect::Effect;
-use crate::tui::app::library::SaveFileKey;
+use crate::tui::app::save_data::SaveFileKey;
 
 /// The reason why saving fails, if it does.
 ///

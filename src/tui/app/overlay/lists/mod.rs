@@ -15,7 +15,9 @@ use crate::lesson::LessonProgress;
 use crate::lesson::format::{Lesson, escape_markdown};
 use crate::lesson::pseudocode_with_lesson_links;
 use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Menu};
-use crate::tui::app::library::{ContentLibrary, SaveFileKey, SavedRun};
+use crate::tui::app::library::ContentLibrary;
+use crate::tui::app::save_data::SaveFileKey;
+use crate::tui::app::saved_run::SavedRun;
 use crate::tui::app::workspace::Workspace;
 
 /// Returns a picker of the lessons, grouped by track, with the suggested lesson selected. If

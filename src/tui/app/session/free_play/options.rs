@@ -16,8 +16,8 @@ use crate::engine::wording::join_with_and;
 use crate::lesson::LessonFrame;
 use crate::tui::app::input::targeted_commands::is_duel_on;
 use crate::tui::app::input::{InputError, OptionsMenuValues};
-use crate::tui::app::library::DEFAULT_RUN_TITLE;
 use crate::tui::app::plan::Plan;
+use crate::tui::app::saved_run::DEFAULT_RUN_TITLE;
 
 /// If timed mode's back-off is "retry at once", resets it to the default, so that preempted leaders
 /// wait for a timeout.
