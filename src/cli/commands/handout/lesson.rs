@@ -1,84 +1,27 @@
-//! `paxoscope handout`: printable lessons and reference sheets.
-//!
-//! A lesson is printed page by page, with a section for each [frame](LessonFrame).
+//! Prints a lesson as HTML, page by page, with a section for each [frame](LessonFrame).
 
 use std::ops::Range;
-use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use std::sync::Arc;
 
 use html_escape::encode_text;
 use itertools::{Itertools, chain};
 
+use super::Args;
+use super::reference_sheets::pseudocode_with_lesson_titles;
 use crate::cli::error::CliError;
 use crate::cli::{file_io, load};
-use crate::engine::protocol::ProtocolOptions;
 use crate::engine::sim::{ActionKind, Notation};
-use crate::engine::syntax::did_you_mean;
 use crate::engine::wording::format_count;
 use crate::lesson::format::{
     Lesson, Page, PageKind, PagePanel, inline_markdown_to_html, join_markdown, markdown_to_html,
 };
-use crate::lesson::{FrameKind, LessonFrame, Task, pseudocode_with_lesson_links};
+use crate::lesson::{FrameKind, LessonFrame, Task};
 use crate::tui::app::Session;
 use crate::tui::scene::Scene;
 use crate::tui::widgets;
 use crate::tui::widgets::DisplayOptions;
 
-const PSEUDOCODE_NAME: &str = "pseudocode";
-const LOG_FORMAT_NAME: &str = "log-format";
-const LOG_FORMAT: &str = include_str!("../../../assets/handout/log-format.md");
-
-#[derive(clap::Args, Debug)]
-pub(crate) struct Args {
-    /// Lesson id or file to print as HTML, with answers and speaker notes.
-    /// Two special names print a reference sheet as Markdown instead:
-    ///   pseudocode  the pseudocode of all roles, with a lesson for each line
-    ///   log-format  the log format that `check-log` reads, with logging helpers
-    #[arg(value_name = "LESSON", verbatim_doc_comment)]
-    name: String,
-    /// Omit speaker notes, answers to questions, and hints and solutions for tasks
-    #[arg(long)]
-    no_answers: bool,
-    /// File to write, or `-` for standard output. An .html file that this command
-    /// wrote earlier is replaced, unless you have edited it
-    #[arg(short, long, value_name = "FILE", default_value = "-", verbatim_doc_comment)]
-    output: PathBuf,
-}
-
-pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    match args.name.as_str() {
-        PSEUDOCODE_NAME => write_reference_sheet(&args.output, &pseudocode_handout())?,
-        LOG_FORMAT_NAME => write_reference_sheet(&args.output, LOG_FORMAT)?,
-        _ => write_lesson_handout(args).map_err(with_reference_sheet_suggestion)?,
-    }
-    Ok(ExitCode::SUCCESS)
-}
-
-/// If `error` reports an unknown lesson, checks whether the name is closer to the name of a
-/// reference sheet than to any lesson's. If so, the returned error suggests that sheet.
-fn with_reference_sheet_suggestion(error: CliError) -> CliError {
-    let CliError::NoSuchLesson { name, suggestion } = error else {
-        return error;
-    };
-    // `name` can be a sheet's own name if the user has added a page, as in `pseudocode/3`.
-    let sheets = [PSEUDOCODE_NAME, LOG_FORMAT_NAME].into_iter().filter(|&sheet| sheet != name);
-    let names = chain(sheets, suggestion.as_deref());
-    let suggestion = did_you_mean(&name, names).map(str::to_owned);
-    CliError::NoSuchLesson { name, suggestion }
-}
-
-fn write_reference_sheet(path: &Path, markdown: &str) -> Result<(), CliError> {
-    if !matches!(file_io::lowercase_extension(path).as_deref(), None | Some("md" | "txt")) {
-        let message = "a reference sheet is Markdown, so its name must end in .md or .txt; to get \
-                       another format, convert it, as in \
-                       `pandoc sheet.md -V geometry=landscape -o sheet.pdf`";
-        return Err(CliError::Usage(message.to_owned()));
-    }
-    file_io::write_or_replace_output(path, markdown)
-}
-
-fn write_lesson_handout(args: &Args) -> Result<(), CliError> {
+pub(super) fn write_lesson_handout(args: &Args) -> Result<(), CliError> {
     let extension = file_io::lowercase_extension(&args.output);
     if !matches!(extension.as_deref(), None | Some("html" | "htm")) {
         let message = "a lesson's handout is HTML, so its name must end in .html; to get a PDF, \
@@ -123,15 +66,8 @@ fn without_inherited_answers(lesson: &Lesson) -> Lesson {
     copy
 }
 
-fn pseudocode_handout() -> String {
-    let introduction = include_str!("../../../assets/handout/pseudocode.md");
-    let options = ProtocolOptions::for_lossy_network();
-    // Markdown treats lines indented by four spaces as code.
-    introduction.to_owned() + &pseudocode_with_lesson_titles(&options, "## ", "    ")
-}
-
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Audience {
+enum Audience {
     /// The handout has everything, including the speaker notes and the number of key presses needed
     /// to reach each page.
     Lecturer,
@@ -372,23 +308,6 @@ fn sequence_diagram_text(scene: &Scene<'_>) -> String {
     let mut rows = text.lines().collect_vec();
     while rows.pop_if(|row| row.chars().all(|char| matches!(char, ' ' | '│'))).is_some() {}
     rows.join("\n")
-}
-
-/// Returns the pseudocode, with the title of the relevant lesson next to each line.
-fn pseudocode_with_lesson_titles(
-    options: &ProtocolOptions,
-    heading_prefix: &str,
-    indent: &str,
-) -> String {
-    let mut text = String::new();
-    for line in pseudocode_with_lesson_links(options) {
-        // Every line of code links to a lesson's page, so a line without a link is a heading.
-        text += &match line.page {
-            Some((lesson, _)) => format!("{indent}{:<50} {}\n", line.text, lesson.title),
-            None => format!("\n{heading_prefix}{}\n\n", line.text),
-        };
-    }
-    text
 }
 
 fn lesson_heading_html(first_frame: &LessonFrame) -> String {
