@@ -114,7 +114,9 @@ impl<'a> Inbox<'a> {
         let mut counts = vec![0; self.lines.len()];
         for result in counted {
             tally.add_result(&self.lines[result.lines[0]].head.lesson);
-            result.lines.iter().for_each(|&index| counts[index] += 1);
+            for &index in &result.lines {
+                counts[index] += 1;
+            }
         }
         let mut earliest_times = vec![None; self.lines.len()];
         for result in &self.results {

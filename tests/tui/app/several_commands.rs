@@ -154,7 +154,9 @@ fn leader_cites_its_majority_exactly_if_that_has_ended_the_commander() {
     let mut counts = [0; 2];
     for seed in seeds(scaled_case_count(100)) {
         let (mut tui, mut rng) = (Tui::of(Session::default_sandbox()), Rng::new(seed));
-        (0..250).for_each(|_| make_random_move(&mut tui, &mut rng, 4));
+        for _ in 0..250 {
+            make_random_move(&mut tui, &mut rng, 4);
+        }
         let mut with_majority = BTreeSet::new();
         for step in (1..=tui.step_number()).map(|number| tui.run_tree().step_at(number).unwrap()) {
             // A crash erases what a leader knows about its majorities.

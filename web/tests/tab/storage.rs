@@ -74,7 +74,9 @@ fn progress_in_a_backup_comes_back_once_with_its_code() {
         let backup = browser.stored(KEY);
         if later_answer != Some("Only L1.") {
             browser.storage.borrow_mut().insert(KEY.to_owned(), blank);
-            later_answer.inspect(|answer| browser.open("#fixture").tap(answer));
+            if let Some(answer) = later_answer {
+                browser.open("#fixture").tap(answer);
+            }
         }
         browser.storage.borrow_mut().insert(BACKUP.to_owned(), backup);
 
