@@ -47,7 +47,7 @@ pub(super) struct ResultLine {
     pub(super) title: String,
     /// The student's first answer, if it was wrong and the line still has it.
     pub(super) wrong_answer: Option<String>,
-    /// The exercise's version. The results of earlier releases have none.
+    /// The exercise's version. The results of the early builds of 0.1.0 have none.
     pub(super) version: Option<String>,
 }
 

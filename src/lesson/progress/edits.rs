@@ -24,7 +24,7 @@ use crate::lesson::format::Lesson;
 #[serde(deny_unknown_fields)]
 pub struct ExerciseWork {
     title: String,
-    /// This is `None` for work that version 0.1.0 saved.
+    /// This is `None` for work that the first build of 0.1.0 saved.
     contents: Option<ExerciseContents>,
     answer: Option<FirstAnswer>,
     help: Option<Help>,
@@ -124,7 +124,7 @@ impl MatchedProgress {
     /// Gives `work` to the exercise `title`, and decides which version it counts for.
     fn add_work(&mut self, mut work: ExerciseWork, title: &str, has_twin: bool) {
         let new = &self.progress.exercises[title];
-        // Work from version 0.1.0 has only a title, so it is trusted to be for the same problem.
+        // Work without contents has only a title, so it is trusted to be for the same problem.
         let old = work.contents.take().unwrap_or_else(|| new.without_key());
         if old != *new || work.title != title {
             let before = Candidate::new(&work.title, &old, work.answer.as_ref());
@@ -220,7 +220,7 @@ fn pair<'a>(
     skipped: &'a [ExerciseWork],
     exercises: &'a ExercisesByTitle,
 ) -> Pairs<'a> {
-    // Work from version 0.1.0 has no contents, so only its title can be compared.
+    // If the work has no contents, only its title can be compared.
     let is_unchanged = |work: &&ExerciseWork| {
         let new = exercises.get(&work.title);
         new.is_some_and(|new| work.contents.as_ref().is_none_or(|old| old == new))
