@@ -1,9 +1,7 @@
 //! `paxoscope tally PATH...`: counts the results that students have handed in.
 
-use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::thread;
 
 use itertools::Itertools;
 use walkdir::{DirEntry, WalkDir};
@@ -21,19 +19,7 @@ pub(crate) struct Args {
     paths: Vec<PathBuf>,
 }
 
-/// The size of the stack on which the files are read. mail-parser recurses into an encoded email
-/// that is attached, before we can refuse it for being nested too deeply.
-const STACK_BYTES: usize = 256 << 20;
-
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    thread::scope(|scope| {
-        let builder = thread::Builder::new().stack_size(STACK_BYTES);
-        let tally = builder.spawn_scoped(scope, || print_tally(args)).map_err(CliError::Input)?;
-        tally.join().unwrap_or_else(|panic| resume_unwind(panic))
-    })
-}
-
-fn print_tally(args: &Args) -> Result<ExitCode, CliError> {
     let (files, mut errors): (Vec<_>, Vec<_>) =
         args.paths.iter().flat_map(|path| files_in(path)).partition_result();
     let mut inbox = Inbox::default();

@@ -27,10 +27,10 @@ impl Submission {
     ///
     /// Fails if the file can't be read, is too large, is not text, or nests too many emails.
     pub(super) fn read(path: &Path) -> Result<Self, FileError> {
-        let bytes = read_bytes(path)?;
+        let mut bytes = read_bytes(path)?;
         let refusal = |message: &str| FileError::new(&display_path(path), None, message);
         if is_name_of_email(path) {
-            return Self::from_email(parse_email(&bytes)).ok_or_else(|| {
+            return Self::from_email(parse_email(&mut bytes)).ok_or_else(|| {
                 refusal(&format!("emails are nested too deeply: the limit is {MAX_EMAIL_DEPTH}"))
             });
         }
@@ -73,7 +73,10 @@ impl Submission {
                 match part.body {
                     PartType::Message(attached) => emails.push((attached, depth + 1)),
                     _ if depth > MAX_EMAIL_DEPTH => {}
-                    _ => emails.push((parse_email(part.contents()).into_owned(), depth + 1)),
+                    _ => {
+                        let attached = parse_email(&mut part.contents().to_vec()).into_owned();
+                        emails.push((attached, depth + 1));
+                    }
                 }
             }
         }
@@ -91,11 +94,25 @@ fn is_name_of_email(name: &Path) -> bool {
     lowercase_extension(name).is_some_and(|extension| extension == "eml")
 }
 
-fn parse_email(bytes: &[u8]) -> Message<'_> {
-    MessageParser::default().parse(bytes).unwrap_or_default()
+/// Parses an email, but not the emails that are attached to it.
+///
+/// mail-parser would follow those to any depth, and run out of stack or memory. It has no option to
+/// prevent that, so their type is changed to one that it doesn't know.
+fn parse_email(bytes: &mut [u8]) -> Message<'_> {
+    const EMAIL_TYPE: &[u8] = b"message/rfc822";
+    for start in 0..bytes.len() {
+        if let Some(text) = bytes.get_mut(start..start + EMAIL_TYPE.len())
+            && text.eq_ignore_ascii_case(EMAIL_TYPE)
+        {
+            text.copy_from_slice(b"x-email/rfc822");
+        }
+    }
+    MessageParser::default().parse(&*bytes).unwrap_or_default()
 }
 
 /// Returns `true` if `part` is an email, according to its type or its name.
 fn is_email(part: &MessagePart<'_>) -> bool {
-    part.is_message() || part.attachment_name().is_some_and(|name| is_name_of_email(name.as_ref()))
+    part.is_message()
+        || part.is_content_type("x-email", "rfc822")
+        || part.attachment_name().is_some_and(|name| is_name_of_email(name.as_ref()))
 }
