@@ -49,15 +49,20 @@ pub(super) fn format_n_more(count: usize, noun: &str) -> String {
 /// would be too long.
 pub(super) fn slot_list(slots: impl IntoIterator<Item = Slot>) -> String {
     let slots = slots.into_iter().sorted().dedup().collect_vec();
+    short_slot_list(&slots).unwrap_or_else(|| format_count(slots.len(), "slot", "slots"))
+}
+
+/// Like [`slot_list`], but returns `None` instead of a count. `slots` must be in ascending order.
+fn short_slot_list(slots: &[Slot]) -> Option<String> {
     let ranges = slots.chunk_by(|slot, next| slot.next() == *next);
     let items = ranges.flat_map(|range| match range {
         [first, _, .., last] => vec![format!("{first}–{last}")],
         one_or_two => one_or_two.iter().map(Slot::to_string).collect(),
     });
-    match (&slots[..], items.collect_vec()) {
-        ([only], _) => format!("slot {only}"),
-        (_, items) if items.len() > MAX_LISTED => format_count(slots.len(), "slot", "slots"),
-        (_, items) => format!("slots {}", join_with_and(items)),
+    match (slots, items.collect_vec()) {
+        ([only], _) => Some(format!("slot {only}")),
+        (_, items) if items.len() > MAX_LISTED => None,
+        (_, items) => Some(format!("slots {}", join_with_and(items))),
     }
 }
 
@@ -118,8 +123,8 @@ impl ViewOptions {
         if let [_, .., (last_slot, _)] = proposals {
             let count = proposals.len();
             wordings.push(join_with_and(proposals.iter().map(as_tuple)));
-            let slots = slot_list(proposals.iter().map(|&(slot, _)| slot));
-            wordings.push(format!("{count} commands for {slots}"));
+            let slots = short_slot_list(&proposals.iter().map(|&(slot, _)| slot).collect_vec());
+            wordings.extend(slots.map(|slots| format!("{count} commands for {slots}")));
             wordings.push(format!("{count} commands up to slot {last_slot}"));
         }
         wordings.into_iter()
