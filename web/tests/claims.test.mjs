@@ -63,7 +63,7 @@ test("the next student erases the work, and gets another code", async () => {
   await logOut(first)
   const page = await visit(first, "#roles")
   await waitForQuestion(page)
-  await press(page, "ArrowDown", "Enter")
+  await press(page, "ArrowDown", "Enter", "y")
   await page.goto(`${site.url}#roles/8`)
   await waitForText(page, "8 of")
   await press(page, "1", "End")

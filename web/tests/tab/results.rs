@@ -63,3 +63,18 @@ fn no_key_gets_past_the_question_of_whose_work_it_is() {
         assert!(browser.claims.borrow().is_empty(), "{key}");
     }
 }
+
+#[test]
+fn work_that_is_in_doubt_is_erased_only_after_a_confirmation() {
+    let browser = Browser::with_lesson();
+    browser.open("#fixture").press("1");
+    browser.claims.borrow_mut().clear();
+    let stored = browser.stored("progress/fixture");
+    let mut tab = browser.open("#fixture");
+    // In a lesson, these keys would show the result and leave it.
+    tab.press("end enter enter");
+    assert!(tab.text().contains("Is this your work?"), "{}", tab.text());
+    assert_eq!(browser.stored("progress/fixture"), stored);
+    tab.press("down enter y end");
+    assert!(tab.text().contains("1 question: 1 skipped"), "{}", tab.text());
+}

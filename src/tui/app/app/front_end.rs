@@ -8,7 +8,7 @@ use crate::engine::syntax::FileError;
 use crate::lesson::format::{Lesson, is_lesson_source};
 use crate::tui::app::effect::{Effect, EffectOutcome, FollowUp};
 use crate::tui::app::handlers::{autoplay, save_as};
-use crate::tui::app::input::InputDevice;
+use crate::tui::app::input::{AppCommand, InputDevice};
 use crate::tui::app::library::ContentLibrary;
 use crate::tui::app::notice::Notice;
 use crate::tui::app::overlay::lists::{
@@ -166,7 +166,12 @@ impl App {
     /// asks whose it is, and the user can only claim it, erase it or leave.
     pub fn set_work_in_doubt(&mut self, is_in_doubt: bool) {
         let is_asking = self.overlay().is_some_and(Overlay::is_choice_required);
-        if is_asking == is_in_doubt || matches!(self.overlay(), Some(Overlay::Help(_))) {
+        // The question leads to these overlays, and returns when they close.
+        let is_on_detour = match self.overlay() {
+            Some(Overlay::Picker(picker)) => picker.offers(&AppCommand::EraseLessonWork),
+            overlay => matches!(overlay, Some(Overlay::Help(_))),
+        };
+        if is_asking == is_in_doubt || is_on_detour {
             return;
         }
         self.overlays.close();

@@ -271,6 +271,11 @@ impl Picker {
         self.is_choice_required
     }
 
+    /// Returns `true` if one of the entries runs `command`.
+    pub(crate) fn offers(&self, command: &AppCommand) -> bool {
+        self.entries.iter().any(|entry| entry.command.as_ref() == Some(command))
+    }
+
     /// Returns `true` if the user types a question into the filter, as in the FAQ.
     pub const fn is_searched_by_question(&self) -> bool {
         self.is_searched_by_question

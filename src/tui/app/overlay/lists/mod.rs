@@ -164,8 +164,8 @@ pub(crate) fn erase_lesson_work_picker() -> Picker {
     )
 }
 
-/// Returns a picker that asks whether the `progress` in `lesson` is the user's own. It has no
-/// shortcut for erasing, because it can open while the user is pressing other keys.
+/// Returns a picker that asks whether the `progress` in `lesson` is the user's own. Erasing needs
+/// a confirmation, because this question can open while the user is pressing other keys.
 pub(crate) fn whose_work_picker(lesson: &Lesson, progress: &LessonProgress) -> Picker {
     let total = lesson.exercises().count();
     let finished = total - progress.unfinished_count(lesson);
@@ -175,7 +175,7 @@ pub(crate) fn whose_work_picker(lesson: &Lesson, progress: &LessonProgress) -> P
         |label, command, key_label| PickerEntry::new(label, command).with_confirm_label(key_label);
     let entries = vec![
         entry("Yes, keep it", AppCommand::ClaimLessonWork, "keep"),
-        entry("No, someone else did it. Erase it", AppCommand::EraseLessonWork, "erase"),
+        entry("No, someone else did it. Erase it", AppCommand::AskToEraseLessonWork, "erase"),
     ];
     Picker::new(question, entries).with_choice_required()
 }
