@@ -52,7 +52,7 @@ pub enum Event {
     /// These are now the codes of the work that the user has claimed as their own.
     Claims(Vec<String>),
     /// The user has come back to this tab, or the script has put its copies of local storage back.
-    /// Backups of progress can now be merged.
+    /// The storage may have new backups of progress.
     MergeBackups,
     /// Some writes to local storage have failed, or the last failed write has now succeeded.
     Unwritten {

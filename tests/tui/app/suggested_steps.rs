@@ -381,7 +381,7 @@ fn rejection_is_a_milestone_only_while_its_scout_or_commander_is_running() {
 }
 
 #[test]
-fn duel_does_not_take_the_vote_grid_from_a_violation() {
+fn vote_grid_shows_the_slot_of_a_violation_during_a_duel() {
     let mut tui = default_sandbox();
     tui.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1");
     tui.apply("propose L1 1 B; propose L0 2 C; option on_preempted rescout");
