@@ -6,12 +6,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use indexmap::IndexSet;
 use itertools::{Itertools, izip};
 use jiff::civil::DateTime;
 
 use super::counts::Tally;
-use super::parse::{ResultLine, Stamp};
+use super::parse::{DistinctLines, Stamp, StudentResult};
 use super::submission::Submission;
 use crate::cli::file_io::display_path;
 use crate::engine::syntax::FileError;
@@ -21,8 +20,7 @@ use crate::lesson::ResultCode;
 /// Every result that has been read so far, including those that won't count.
 #[derive(Default)]
 pub(crate) struct Inbox<'a> {
-    /// The distinct lines. Most students have the same few, so each is stored once.
-    lines: IndexSet<ResultLine, foldhash::fast::RandomState>,
+    lines: DistinctLines,
     results: Vec<Entry<'a>>,
     /// The lines to print about files that have no result, or are not in Unicode.
     notes_on_files: String,
@@ -43,7 +41,7 @@ impl<'a> Inbox<'a> {
     ///
     /// Fails if the file can't be read as text.
     pub(crate) fn add_file(&mut self, file: &'a Path) -> Result<(), FileError> {
-        let Submission { results, legacy_encoding } = Submission::read(file)?;
+        let Submission { results, legacy_encoding } = Submission::read(file, &mut self.lines)?;
         if results.is_empty() {
             self.notes_on_files += &format!("Found no result in {}\n", display_path(file));
         }
@@ -53,9 +51,8 @@ impl<'a> Inbox<'a> {
                 display_path(file)
             );
         }
-        for result in results {
-            let lines = result.lines.into_iter().map(|line| self.lines.insert_full(line).0);
-            self.results.push(Entry { file, lines: lines.collect(), stamp: result.stamp });
+        for StudentResult { lines, stamp } in results {
+            self.results.push(Entry { file, lines, stamp });
         }
         Ok(())
     }
@@ -66,12 +63,9 @@ impl<'a> Inbox<'a> {
 
     /// Returns the tally, followed by the number of results and the notes.
     pub(crate) fn report(&self) -> String {
-        let (coded, mut counted): (Vec<_>, Vec<_>) =
+        let (mut by_student, mut counted): (Vec<_>, Vec<_>) =
             self.results.iter().partition(|result| result.stamp.is_some());
-        let by_student = coded
-            .into_iter()
-            .sorted_unstable_by_key(|result| self.student_of(result))
-            .collect_vec();
+        by_student.sort_by_cached_key(|result| self.student_of(result));
         // The number of results that are left out, by their file and the file that counts instead.
         let mut left_out = BTreeMap::new();
         for copies in by_student.chunk_by(|one, next| self.student_of(one) == self.student_of(next))
@@ -102,11 +96,11 @@ impl<'a> Inbox<'a> {
     /// copy. The text and the file's name break other ties, so that the order of the files doesn't
     /// matter.
     fn position_of_latest(&self, copies: &[&Entry<'a>]) -> usize {
-        let rank = |copy: &&&Entry<'a>| {
+        let rank = |copy: &Entry<'a>| {
             let lines = copy.lines.iter().map(|&index| &self.lines[index]).collect_vec();
             (copy.time(), lines.len(), lines, copy.file)
         };
-        copies.iter().position_max_by_key(rank).unwrap_or(0)
+        copies.iter().position_max_by(|one, other| rank(one).cmp(&rank(other))).unwrap_or(0)
     }
 
     fn tally_of(&self, counted: &[&Entry<'_>]) -> Tally {
@@ -126,7 +120,10 @@ impl<'a> Inbox<'a> {
             }
         }
         for (line, count, earliest_time) in izip!(&self.lines, counts, earliest_times) {
-            tally.add_lines(line, count, earliest_time);
+            // A line that is neither counted nor dated comes from a file that was refused.
+            if count > 0 || earliest_time.is_some() {
+                tally.add_lines(line, count, earliest_time);
+            }
         }
         tally
     }

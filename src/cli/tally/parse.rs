@@ -13,6 +13,7 @@
 use std::borrow::Cow;
 
 use anstream::adapter::strip_str;
+use indexmap::IndexSet;
 use itertools::Itertools;
 use jiff::civil::DateTime;
 use strum::VariantArray;
@@ -24,10 +25,14 @@ const VERSION_DIGITS: usize = 6;
 /// Word breaks a line with a vertical tab.
 const LINE_BREAKS: [char; 2] = ['\n', '\x0b'];
 
+/// The distinct lines of all results. Most students have the same few, so each is stored once.
+pub(super) type DistinctLines = IndexSet<ResultLine, foldhash::fast::RandomState>;
+
 /// One copy of a student's result in one lesson.
 pub(super) struct StudentResult {
-    /// There is at least one line, and all of them are for the same lesson.
-    pub(super) lines: Vec<ResultLine>,
+    /// The indices of its lines in the [`DistinctLines`]. There is at least one line, and all of
+    /// them are for the same lesson.
+    pub(super) lines: Vec<usize>,
     /// This is `None` for a result without work, and for the results of version 0.1.0.
     pub(super) stamp: Option<Stamp>,
 }
@@ -61,24 +66,26 @@ pub(super) struct Head {
     pub(super) outcome: ExerciseOutcome,
 }
 
-/// Returns all the results in `text`, in order.
-pub(super) fn results_in(text: &str) -> Vec<StudentResult> {
+/// Returns all the results in `text`, in order, and adds their lines to `lines`.
+pub(super) fn results_in(text: &str, lines: &mut DistinctLines) -> Vec<StudentResult> {
     let text = plain_text(&without_escape_codes(text));
     let mut results: Vec<StudentResult> = Vec::new();
     let mut has_result_ended = true;
     for (head, tail) in heads_and_tails(&text) {
         let (line, after_version) = parse_tail(head, tail);
         let stamp = stamp_at_start(after_version);
+        let (index, _) = lines.insert_full(line);
         // A result lists the pages of one lesson in order, so any other line starts a new result.
-        let is_before = |ResultLine { head, .. }: &ResultLine| {
-            head.lesson == line.head.lesson && head.page < line.head.page
+        let is_before = |&previous: &usize| {
+            let (previous, head) = (&lines[previous].head, &lines[index].head);
+            previous.lesson == head.lesson && previous.page < head.page
         };
         match results.last_mut() {
             Some(result) if !has_result_ended && result.lines.last().is_some_and(is_before) => {
-                result.lines.push(line);
+                result.lines.push(index);
                 result.stamp = stamp;
             }
-            Some(_) | None => results.push(StudentResult { lines: vec![line], stamp }),
+            Some(_) | None => results.push(StudentResult { lines: vec![index], stamp }),
         }
         has_result_ended = stamp.is_some() || has_verdict(after_version);
     }

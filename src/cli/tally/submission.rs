@@ -5,7 +5,7 @@ use std::path::Path;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders, PartType};
 
-use super::parse::{StudentResult, results_in};
+use super::parse::{DistinctLines, StudentResult, results_in};
 use crate::cli::file_io::{display_path, lowercase_extension, read_bytes};
 use crate::engine::syntax::FileError;
 
@@ -21,48 +21,50 @@ pub(super) struct Submission {
 }
 
 impl Submission {
-    /// Reads the file `path`.
+    /// Reads the file `path`, and adds the lines of its results to `lines`.
     ///
     /// # Errors
     ///
     /// Fails if the file can't be read, is too large, is not text, or nests too many emails.
-    pub(super) fn read(path: &Path) -> Result<Self, FileError> {
+    pub(super) fn read(path: &Path, lines: &mut DistinctLines) -> Result<Self, FileError> {
         let mut bytes = read_bytes(path)?;
         let refusal = |message: &str| FileError::new(&display_path(path), None, message);
         if is_name_of_email(path) {
-            return Self::from_email(parse_email(&mut bytes)).ok_or_else(|| {
+            return Self::from_email(parse_email(&mut bytes), lines).ok_or_else(|| {
                 refusal(&format!("emails are nested too deeply: the limit is {MAX_EMAIL_DEPTH}"))
             });
         }
         if bytes.contains(&0) && str::from_utf8(&bytes).is_err() {
             return Err(refusal("this is not a text file; unpack it, or save it as CSV or text"));
         }
-        Ok(Self::from_text(&bytes))
+        Ok(Self::from_text(&bytes, lines))
     }
 
     /// Finds the results in `bytes`, which may be in any common encoding.
-    fn from_text(bytes: &[u8]) -> Self {
+    fn from_text(bytes: &[u8], lines: &mut DistinctLines) -> Self {
         let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
         detector.feed(bytes, true);
         let (text, encoding, _) = detector.guess(None, Utf8Detection::Allow).decode(bytes);
-        let results = results_in(&text);
+        let results = results_in(&text, lines);
         let is_legacy = !results.is_empty() && !encoding.name().starts_with("UTF");
         Self { results, legacy_encoding: is_legacy.then(|| encoding.name()) }
     }
 
     /// Finds the results in the body and the attachments of `email`, and in any attached emails.
     /// Returns `None` if those are nested too deeply.
-    fn from_email(email: Message<'_>) -> Option<Self> {
+    fn from_email(email: Message<'_>, lines: &mut DistinctLines) -> Option<Self> {
         let (mut found, mut max_depth) = (Self::default(), 0);
         // Each email is taken out of the one that contains it, so that deep nesting needs no
         // recursion, not even to drop the emails.
         let mut emails = vec![(email, 0)];
         while let Some((email, depth)) = emails.pop() {
             max_depth = max_depth.max(depth);
-            let read_parts = |indices: &[u32]| {
+            let mut read_parts = |indices: &[u32]| {
                 let parts = indices.iter().filter_map(|index| email.part(*index));
                 let texts = parts.filter(|part| !is_email(part)).map(MessagePart::contents);
-                texts.map(Self::from_text).fold(Self::default(), Self::joined_with)
+                texts
+                    .map(|text| Self::from_text(text, lines))
+                    .fold(Self::default(), Self::joined_with)
             };
             // An email usually has its body twice, as plain text and as HTML.
             let mut bodies =
