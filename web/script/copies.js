@@ -22,6 +22,12 @@ let generationAtLoad // This is null if local storage had no id when the page wa
 // The generation for which this tab has last synchronized the copies. It is undefined after a
 // failure, so that the tab tries again.
 let synchronizedGeneration
+// The generation in which a transaction was last aborted, unless the copies have been synchronized
+// since.
+let generationOfAbort
+// The copies that this tab has put back. If their removal is aborted, they must not be put back
+// again, because each merge would cause another write, another abort and another merge.
+const restoredIds = new Set()
 let restoring // The promise that `restoreCopies` returns.
 
 // Returns the id of the current generation. If the storage has no room for an id, returns the tab's
@@ -38,6 +44,7 @@ function currentGeneration() {
 function restoreCopies() {
   const generation = currentGeneration()
   if (generation === synchronizedGeneration) return restoring
+  if (generationOfAbort && generationOfAbort !== generation) putBackKnownEntries()
   synchronizedGeneration = generation
   restoring = new Promise(resolve => {
     setTimeout(resolve, MAX_WAIT_FOR_COPIES_MS, false)
@@ -59,7 +66,9 @@ async function synchronizeCopies() {
   const isCurrent = copy => copy.generation === generation
   // Begin with the latest generation, so that an entry with several copies gets the newest one.
   const earlier = copies.filter(copy => !isCurrent(copy)).sort((first, second) => parseInt(second.generation) - parseInt(first.generation))
-  const restored = earlier.filter(putBack)
+  const idOf = copy => `${generation}/${copy.generation}/${copy.key}`
+  const restored = earlier.filter(copy => !restoredIds.has(idOf(copy)) && putBack(copy))
+  for (const copy of restored) restoredIds.add(idOf(copy))
   const copiedTexts = new Map(copies.filter(isCurrent).map(({ key, text }) => [key, text]))
   // If the generation is older than this tab, remove the copies of missing entries. That repairs a
   // removal that has missed the database, for example because its transaction was aborted.
@@ -68,7 +77,10 @@ async function synchronizeCopies() {
     if (storedText(key) !== copiedTexts.get(key)) copyEntry(store, generation, key)
   }
   // Keep the earlier copies if the storage has been cleared again in the meantime.
-  if (currentGeneration() === generation) for (const copy of restored) store.delete([copy.generation, copy.key])
+  if (currentGeneration() === generation) {
+    for (const copy of earlier) if (restoredIds.has(idOf(copy))) store.delete([copy.generation, copy.key])
+  }
+  store.transaction.oncomplete = () => { generationOfAbort = undefined }
   store.transaction.commit()
   if (hasStarted && restored.length > 0) catchUp()
 }
@@ -82,6 +94,12 @@ function putBack({ generation, key, text }) {
   // The newer progress may lack this copy's answers. Store the copy as a backup, which the app
   // merges into that progress. See `merge_backups` in src/local_storage.rs.
   return storeText(`${BACKUP_PREFIX}${generation}/${key}`, text)
+}
+
+// Stores the entries as this tab knew them before a clearing, because their copies are out of date.
+function putBackKnownEntries() {
+  generationOfAbort = undefined
+  for (const [key, text] of knownEntries) if (!storedText(key)) storeText(key, text)
 }
 
 // Updates the copies of the entries with `keys`, which have just been written or removed.
@@ -115,18 +133,23 @@ async function openDatabase() {
   // The browser closes the connection if the user deletes the site's data, for example.
   connection.onclose = () => { database = synchronizedGeneration = undefined }
   // Let another page delete or upgrade the database. Its request would otherwise wait for this tab,
-  // and keep new tabs from opening the database.
+  // and keep new tabs from opening the database. Afterward, make any missing copies again.
   connection.onversionchange = () => {
     connection.close()
     connection.onclose()
+    restoreCopies()
   }
   return connection
 }
 
 function openStore() {
+  const generation = currentGeneration()
   const transaction = database.transaction(STORE_NAME, "readwrite")
   // After an abort, as on a full disk, some copies are out of date.
-  transaction.addEventListener("abort", () => { synchronizedGeneration = undefined })
+  transaction.addEventListener("abort", () => {
+    synchronizedGeneration = undefined
+    generationOfAbort = generation
+  })
   return transaction.objectStore(STORE_NAME)
 }
 

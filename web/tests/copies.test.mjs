@@ -266,21 +266,33 @@ for (const [change, request] of Object.entries(DATABASE_CHANGES)) {
   })
 }
 
-test("an answer whose copy was aborted survives a logout", async () => {
+test("an answer survives a logout after another page has deleted the database of its idle tab", async () => {
   const page = await open("#roles/6")
-  await waitForCopies(page)
-  await page.evaluate(() => {
-    const { commit } = IDBTransaction.prototype
-    IDBTransaction.prototype.commit = function () {
-      IDBTransaction.prototype.commit = commit
-      this.abort()
-    }
-  })
   await press(page, "1")
+  await (await openBeside(page, "other")).evaluate(DATABASE_CHANGES.deletes)
   await waitForCopies(page)
+  await page.close()
   await logOut(page)
   assert.deepEqual(await answeredPages(page), [6])
 })
+
+for (const [name, count] of Object.entries({ "its copy is aborted": 1, "the disk stays full": Infinity })) {
+  test(`an answer in an open tab survives a logout if ${name}`, async () => {
+    const page = await open("#roles/6")
+    await waitForCopies(page)
+    await page.evaluate(count => {
+      const { commit, abort } = IDBTransaction.prototype
+      window.attempts = 0
+      IDBTransaction.prototype.commit = function () { (window.attempts++ < count ? abort : commit).call(this) }
+    }, count)
+    await press(page, "1")
+    await waitForCopies(page)
+    await logOut(page)
+    await waitForCopies(page)
+    assert(await page.evaluate(() => window.attempts) < 15, "the tab keeps trying to write")
+    assert.deepEqual(await answeredPages(page), [6])
+  })
+}
 
 test("an answer survives if another page removes the keys one by one while its tab is open", async () => {
   const page = await open("#roles/6")
