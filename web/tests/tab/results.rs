@@ -27,7 +27,7 @@ fn result_can_be_copied_after_a_reload_and_from_a_bookmark() {
 }
 
 #[test]
-fn corrected_key_is_announced_after_the_student_has_claimed_their_work() {
+fn corrected_key_is_announced_before_and_after_the_student_has_claimed_their_work() {
     let browser = Browser::with_lesson();
     browser.open("#fixture").tap("Only L1.");
     browser.claims.borrow_mut().clear();
@@ -35,9 +35,8 @@ fn corrected_key_is_announced_after_the_student_has_claimed_their_work() {
     let text =
         LESSON.replace("Only L1.", "@").replace("Neither.", "Only L1.").replace('@', "Neither.");
     tab.send(Event::OpenFile { name: "lesson.ron".to_owned(), text });
-    assert!(
-        tab.text().contains("Is this your work? 1 of 3") && !tab.text().contains("has changed")
-    );
+    assert!(tab.text().contains("Is this your work? 1 of 3"), "{}", tab.text());
+    assert!(tab.text().contains("Look again at the right answer"), "{}", tab.text());
     tab.press("enter");
     assert!(tab.text().contains("Look again at the right answer"), "{}", tab.text());
 }
@@ -49,7 +48,7 @@ fn no_key_gets_past_the_question_of_whose_work_it_is() {
     browser.claims.borrow_mut().clear();
     let stored = browser.stored("progress/fixture");
     let keys = BINDINGS.iter().map(|binding| binding.key.to_string());
-    for key in keys.filter(|key| !["Enter", "Space"].contains(&key.as_str())) {
+    for key in keys.filter(|key| key != "Enter") {
         let mut tab = browser.open("#fixture");
         for event in [
             Event::Key(key.clone()),

@@ -20,6 +20,7 @@ use crate::tui::app::save_data::{SaveData, SaveFileKey};
 use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::session::free_play::options::unsafe_settings_reminder;
+use crate::tui::app::session::guide::Guide;
 use crate::tui::app::workspace::Workspace;
 
 impl App {
@@ -181,6 +182,11 @@ impl App {
         {
             self.overlays.open(whose_work_picker(lesson, progress));
             self.notice = Notice::default();
+            // Keep the news of an edit, because the student may leave, and it is told only once.
+            if let Some(news) = self.session().and_then(Session::guide).and_then(Guide::edit_notice)
+            {
+                self.notify(news);
+            }
         }
     }
 

@@ -204,7 +204,7 @@ impl App {
     }
 
     fn claim_lesson_work(&mut self) -> UpdateResult {
-        // Show the notice that the question has replaced, such as the news of a corrected key.
+        // Show the lesson's opening notice, now that the student can act on it.
         if let Some(notice) = self.workspace.session()?.opening_notice() {
             self.notify(notice);
         }

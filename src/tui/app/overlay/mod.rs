@@ -108,6 +108,10 @@ impl Overlay {
             *self = HelpScreen::covering(covered).into();
             return Ok(None);
         }
+        // A student who pages through a lesson with Space must not make the choice by accident.
+        if key == Key::SPACE && self.is_choice_required() {
+            return Ok(None);
+        }
         let command = self.command_for_key(key)?;
         if command == Some(AppCommand::Cancel)
             && let Self::Help(help) = self
