@@ -120,10 +120,7 @@ impl<'a> Inbox<'a> {
             }
         }
         for (line, count, earliest_time) in izip!(&self.lines, counts, earliest_times) {
-            // A line that is neither counted nor dated comes from a file that was refused.
-            if count > 0 || earliest_time.is_some() {
-                tally.add_lines(line, count, earliest_time);
-            }
+            tally.add_lines(line, count, earliest_time);
         }
         tally
     }

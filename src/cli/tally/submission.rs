@@ -27,12 +27,15 @@ impl Submission {
     ///
     /// Fails if the file can't be read, is too large, is not text, or nests too many emails.
     pub(super) fn read(path: &Path, lines: &mut DistinctLines) -> Result<Self, FileError> {
-        let mut bytes = read_bytes(path)?;
+        let bytes = read_bytes(path)?;
         let refusal = |message: &str| FileError::new(&display_path(path), None, message);
         if is_name_of_email(path) {
-            return Self::from_email(parse_email(&mut bytes), lines).ok_or_else(|| {
-                refusal(&format!("emails are nested too deeply: the limit is {MAX_EMAIL_DEPTH}"))
-            });
+            if is_nested_too_deeply(&bytes) {
+                let message =
+                    format!("emails are nested too deeply: the limit is {MAX_EMAIL_DEPTH}");
+                return Err(refusal(&message));
+            }
+            return Ok(Self::from_email(parse_email(&bytes), lines));
         }
         if bytes.contains(&0) && str::from_utf8(&bytes).is_err() {
             return Err(refusal("this is not a text file; unpack it, or save it as CSV or text"));
@@ -51,14 +54,11 @@ impl Submission {
     }
 
     /// Finds the results in the body and the attachments of `email`, and in any attached emails.
-    /// Returns `None` if those are nested too deeply.
-    fn from_email(email: Message<'_>, lines: &mut DistinctLines) -> Option<Self> {
-        let (mut found, mut max_depth) = (Self::default(), 0);
-        // Each email is taken out of the one that contains it, so that deep nesting needs no
-        // recursion, not even to drop the emails.
-        let mut emails = vec![(email, 0)];
-        while let Some((email, depth)) = emails.pop() {
-            max_depth = max_depth.max(depth);
+    fn from_email(email: Message<'_>, lines: &mut DistinctLines) -> Self {
+        let mut found = Self::default();
+        // Each email is taken out of the one that contains it, so that nesting needs no recursion.
+        let mut emails = vec![email];
+        while let Some(email) = emails.pop() {
             let mut read_parts = |indices: &[u32]| {
                 let parts = indices.iter().filter_map(|index| email.part(*index));
                 let texts = parts.filter(|part| !is_email(part)).map(MessagePart::contents);
@@ -72,17 +72,13 @@ impl Submission {
             let body = bodies.find(|body| !body.results.is_empty()).unwrap_or_default();
             found = found.joined_with(body).joined_with(read_parts(&email.attachments));
             for part in email.parts.into_iter().filter(is_email) {
-                match part.body {
-                    PartType::Message(attached) => emails.push((attached, depth + 1)),
-                    _ if depth > MAX_EMAIL_DEPTH => {}
-                    _ => {
-                        let attached = parse_email(&mut part.contents().to_vec()).into_owned();
-                        emails.push((attached, depth + 1));
-                    }
-                }
+                emails.push(match part.body {
+                    PartType::Message(attached) => attached,
+                    _ => parse_email(part.contents()).into_owned(),
+                });
             }
         }
-        (max_depth <= MAX_EMAIL_DEPTH).then_some(found)
+        found
     }
 
     fn joined_with(mut self, other: Self) -> Self {
@@ -96,25 +92,40 @@ fn is_name_of_email(name: &Path) -> bool {
     lowercase_extension(name).is_some_and(|extension| extension == "eml")
 }
 
-/// Parses an email, but not the emails that are attached to it.
+fn parse_email(bytes: &[u8]) -> Message<'_> {
+    MessageParser::default().parse(bytes).unwrap_or_default()
+}
+
+/// Returns `true` if `email` has more than [`MAX_EMAIL_DEPTH`] levels of attached emails.
 ///
-/// mail-parser would follow those to any depth, and run out of stack or memory. It has no option to
-/// prevent that, so their type is changed to one that it doesn't know.
-fn parse_email(bytes: &mut [u8]) -> Message<'_> {
-    const EMAIL_TYPE: &[u8] = b"message/rfc822";
-    for start in 0..bytes.len() {
-        if let Some(text) = bytes.get_mut(start..start + EMAIL_TYPE.len())
-            && text.eq_ignore_ascii_case(EMAIL_TYPE)
-        {
-            text.copy_from_slice(b"x-email/rfc822");
+/// mail-parser follows attached emails to any depth, and can run out of stack or memory. So this
+/// function parses a copy in which their types are misspelled, and takes one level at a time.
+fn is_nested_too_deeply(email: &[u8]) -> bool {
+    let attached_emails = |mut bytes: Vec<u8>| {
+        for start in 0..bytes.len() {
+            let is_here = |word: &[u8]| {
+                bytes
+                    .get(start..start + word.len())
+                    .is_some_and(|text| text.eq_ignore_ascii_case(word))
+            };
+            if is_here(b"message/") || is_here(b"digest") {
+                bytes[start] = b'x';
+            }
         }
+        let parts = parse_email(&bytes).parts.into_iter();
+        let emails = parts.filter(|part| {
+            is_email(part) || part.content_type().is_some_and(|kind| kind.ctype() == "xessage")
+        });
+        emails.map(|part| part.contents().to_vec()).collect::<Vec<_>>()
+    };
+    let mut level = vec![email.to_vec()];
+    for _ in 0..=MAX_EMAIL_DEPTH {
+        level = level.into_iter().flat_map(attached_emails).collect();
     }
-    MessageParser::default().parse(&*bytes).unwrap_or_default()
+    !level.is_empty()
 }
 
 /// Returns `true` if `part` is an email, according to its type or its name.
 fn is_email(part: &MessagePart<'_>) -> bool {
-    part.is_message()
-        || part.is_content_type("x-email", "rfc822")
-        || part.attachment_name().is_some_and(|name| is_name_of_email(name.as_ref()))
+    part.is_message() || part.attachment_name().is_some_and(|name| is_name_of_email(name.as_ref()))
 }
