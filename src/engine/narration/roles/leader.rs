@@ -41,8 +41,11 @@ pub(crate) fn describe_leader_step(
 /// Returns the slot that the narration of the leader's step names, if that differs from the slot of
 /// the delivered message.
 pub(crate) fn narrated_slot(step: &Step, id: LeaderId) -> Option<Slot> {
-    if let Message::Progress { slot_out } = step.action.envelope()?.message {
-        return Some(slot_out);
+    let envelope = step.action.envelope()?;
+    if let (ProcessId::Replica(from), Message::Progress { .. }) = (envelope.from, &envelope.message)
+    {
+        // This is higher than the slot in the message if a later message has overtaken it.
+        return step.after.world.leader_state(id).slot_outs.get(&from).copied();
     }
     match main_branch(step, step.before.world.leader_state(id))? {
         HandlerBranch::Leader(LeaderBranch::ProposalResumed { slot }) => Some(slot),
