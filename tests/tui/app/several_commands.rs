@@ -157,18 +157,20 @@ fn leader_cites_its_majority_exactly_if_that_has_ended_the_commander() {
         for _ in 0..250 {
             make_random_move(&mut tui, &mut rng, 4);
         }
-        let mut with_majority = BTreeSet::new();
+        let (mut with_majority, mut known_slots) = (BTreeSet::new(), BTreeSet::new());
         for step in (1..=tui.step_number()).map(|number| tui.run_tree().step_at(number).unwrap()) {
-            // A crash erases what a leader knows about its majorities.
-            with_majority.retain(|&(leader, _)| step.after.world.is_up(leader));
+            // A crash erases what a leader knows about a slot, until it gets another majority.
+            known_slots.retain(|&(leader, _)| step.after.world.is_up(leader));
             for branch in step.handler_branches() {
                 let HandlerBranch::Commander(branch) = *branch else { continue };
                 if let CommanderBranch::P2bQuorum { pvalue } = branch {
-                    with_majority.insert((pvalue.ballot.leader.into(), pvalue));
+                    with_majority.insert(pvalue);
+                    known_slots.insert((pvalue.ballot.leader.into(), pvalue.slot));
                 } else if let CommanderBranch::P2bWithoutCommander { pvalue } = branch {
                     let text = narrate_step(&ViewOptions::default(), step);
                     let reason = format!("already has a majority for slot {}.", pvalue.slot);
-                    let is_reason = with_majority.contains(&(pvalue.ballot.leader.into(), pvalue));
+                    let is_reason = with_majority.contains(&pvalue)
+                        && known_slots.contains(&(pvalue.ballot.leader.into(), pvalue.slot));
                     assert_eq!(text.ends_with(&reason), is_reason, "seed {seed}: {text}");
                     counts[usize::from(is_reason)] += 1;
                 }
