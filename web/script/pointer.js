@@ -66,8 +66,8 @@ function neighborsOf(click) {
   })
 }
 
-// Returns whether `click` picks a message, takes a hint, or shows an answer or a step of a solution.
-// Such a click can change the student's result, so it is never part of a double tap.
+// Returns whether `click` picks a message, takes a hint, or shows an answer or a step of a
+// solution. Such a click can change the student's result, so it is never part of a double tap.
 function needsSingleTap(click) {
   const action = clickEvent(click)
   return helpKeys.includes(action?.key) || singleTapTargets.includes(action?.click)
@@ -75,7 +75,8 @@ function needsSingleTap(click) {
 
 // Stops the second half of a double tap or a double click if the first half has put another control
 // under the pointer, or has closed the menu. The user didn't aim at the control that the second half
-// would hit, and it might record an answer or a hint. Also stops it if either half `needsSingleTap`.
+// would hit, and it might record an answer or a hint. Also stops it if either half
+// `needsSingleTap`.
 function ignoreAccidentalTap(event) {
   // A click that comes from the keyboard has a `detail` of 0.
   if (event.detail === 0) return

@@ -21,8 +21,8 @@ use crate::deflate;
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";
 const LESSON_PREFIX: &str = "lesson/";
-/// The key of a backup continues with an id, a slash, and the key of the original entry. The id is a
-/// tab's or, if `script/copies.js` has made the backup, a generation's. Both sort by time.
+/// The key of a backup continues with an id, a slash, and the key of the original entry. The id is
+/// a tab's or, if `script/copies.js` has made the backup, a generation's. Both sort by time.
 const BACKUP_PREFIX: &str = "unreadable/";
 /// The key of a special entry, whose value is the key of the most recently saved lesson progress.
 /// This entry is needed because local storage has no modification times.

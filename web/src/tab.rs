@@ -162,7 +162,8 @@ impl Tab {
         Some(self.app.session()?.run().step_number())
     }
 
-    /// Passes `event` to the app, and performs the effects. Returns `false` if the event has failed.
+    /// Passes `event` to the app, and performs the effects. Returns `false` if the event has
+    /// failed.
     fn carry_out(&mut self, event: Event) -> bool {
         let blank_lesson = progress_on_screen(&self.app)
             .filter(|progress| !progress.has_work() && event.kind() == EventKind::Input)

@@ -43,7 +43,8 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(3);
 
 const COPY_NOTICE: &str = "Another window has opened this run, so you are working on a copy.";
 
-/// Returns a random number, for the ids of windows and new lessons, and the codes of students' work.
+/// Returns a random number, for the ids of windows and new lessons, and the codes of students'
+/// work.
 pub(crate) fn random_number() -> u64 {
     // A hasher's random key is the standard library's only stable source of randomness.
     RandomState::new().build_hasher().finish()

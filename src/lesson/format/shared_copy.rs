@@ -86,8 +86,8 @@ fn without_private_parts(lesson: &Lesson) -> Result<String, PrivatePartsRemain> 
     Ok(copy)
 }
 
-/// Returns `true` if the Markdown in `literal` has a link definition. `literal` is a string as it is
-/// written in the lesson's file.
+/// Returns `true` if the Markdown in `literal` has a link definition. `literal` is a string as it
+/// is written in the lesson's file.
 fn has_link_definition(literal: &str) -> bool {
     let text: MarkdownText = ron::from_str(literal).unwrap_or_default();
     first_link_definition(&text).is_some()

@@ -107,7 +107,8 @@ impl MatchedProgress {
     }
 
     /// Returns the titles of the new exercises that may have replaced an exercise whose work has
-    /// just been set aside. If each such exercise has kept its title, only those titles are returned.
+    /// just been set aside. If each such exercise has kept its title, only those titles are
+    /// returned.
     pub fn replacements(&self, lesson: &Lesson) -> Vec<String> {
         let is_hidden = |title: &String| {
             lesson.pages.iter().any(|page| page.hidden && page.title.as_str() == title)

@@ -159,8 +159,9 @@ impl LessonProgress {
     ///
     /// The current page comes from `self`. If both have answered a question, the answer in `other`
     /// counts as the student's first try. If both have worked on a task, the steps come from
-    /// `self`, and the more revealing [`Help`] is kept. If both have made a code, the one in `other`
-    /// is kept. If either window has restarted the lesson, the entries that it erased stay erased.
+    /// `self`, and the more revealing [`Help`] is kept. If both have made a code, the one in
+    /// `other` is kept. If either window has restarted the lesson, the entries that it erased stay
+    /// erased.
     #[must_use]
     pub fn merged_with(&self, other: Self, base: &Self) -> Self {
         // Keep the more revealing help for each page. If both windows have changed a page's help,

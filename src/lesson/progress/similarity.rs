@@ -64,8 +64,8 @@ impl Phrase {
     /// Returns the number of typos by which the phrases differ, or `None` if they differ by more.
     ///
     /// A typo adds, removes or replaces one letter of a word, or swaps two neighboring letters. It
-    /// keeps the word's first letter, apart from its case, because a prefix can reverse the meaning,
-    /// as in "asynchronous".
+    /// keeps the word's first letter, apart from its case, because a prefix can reverse the
+    /// meaning, as in "asynchronous".
     pub(super) fn count_typos(&self, other: &Self) -> Option<usize> {
         if self.characters == other.characters {
             return Some(0);

@@ -35,8 +35,8 @@ pub struct LaunchSettings {
     /// A prefix for the file names of saved runs. It is unique to this window, that is, to this
     /// running instance of Paxoscope.
     pub window_id: String,
-    /// A random number, from which the [codes](crate::lesson::ResultCode) of students' work are made.
-    /// The app has no source of randomness of its own.
+    /// A random number, from which the [codes](crate::lesson::ResultCode) of students' work are
+    /// made. The app has no source of randomness of its own.
     pub random_seed: u64,
     /// The base directory for user-supplied file names.
     pub working_dir: PathBuf,

@@ -13,7 +13,7 @@ use crate::engine::wording::join_with_and;
 
 /// Returns the vote grid, or `None` if nobody has voted yet or the screen hides the votes.
 ///
-/// In a task, the grid shows the task's slot. In free play, it shows the [`current_slot`]. The grid
+/// In a task, the grid shows the task's slot. In free play, it shows the `current_slot`. The grid
 /// is shown even if that slot has no votes yet, as long as another slot does.
 pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
     let slot = match input.screen {

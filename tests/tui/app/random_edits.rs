@@ -310,7 +310,8 @@ fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick
             };
             let old_asks = asks_in_singular(&pages);
             let (edit, edited_page) = edit_at_random(&mut pages, &mut rng);
-            // A new `ask` may differ from the old one only by a typo, as "leaders" does from "leader".
+            // A new `ask` may differ from the old one only by a typo, as "leaders" does from
+            // "leader".
             let is_typo = edit == Edit::ReplaceAsk && asks_in_singular(&pages) == old_asks;
             students = students.map(|progress| opened(&versions(&pages)[0], &progress));
             let [new_lines, other_picks] = students.each_ref().map(|work| lines(&pages, work));

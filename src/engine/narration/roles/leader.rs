@@ -179,9 +179,9 @@ impl<'a> LeaderStepNarrator<'a> {
         }
     }
 
-    /// If the delivered message is a `p2b` whose commander has already counted a quorum, returns the
-    /// commander's slot. Returns `None` if the leader has crashed since then, or if a bug may have
-    /// made it miscount.
+    /// If the delivered message is a `p2b` whose commander has already counted a quorum, returns
+    /// the commander's slot. Returns `None` if a crash has made the leader forget that slot's
+    /// decision, or if a bug may have made it miscount.
     fn slot_decided_by_commander(self) -> Option<Slot> {
         let Message::P2b { request: pvalue, .. } = self.delivered_message()? else {
             return None;

@@ -59,7 +59,8 @@ impl Autosaver {
     }
 
     /// Returns the data to write if `session` has changed since it was last saved, and marks the
-    /// session as saved. A student's work gets its code here, so that it is never saved without one.
+    /// session as saved. A student's work gets its code here, so that it is never saved without
+    /// one.
     pub(crate) fn take_changes(&mut self, session: &mut Session) -> Option<SaveData> {
         session.give_work_a_code(|| ResultCode::from_random_bits(self.rng.next_u64()));
         let revision = Some(session.revision());

@@ -43,8 +43,8 @@ fn fills_logs(step: &Step) -> bool {
     has_log_grown && !world.deliverable_messages().any(is_new_decision)
 }
 
-/// Returns `true` if `step`, the last step of `run`, makes a replica the first to wait behind a gap:
-/// it has learned a decision, but lacks the decision of an earlier slot.
+/// Returns `true` if `step`, the last step of `run`, makes a replica the first to wait behind a
+/// gap: it has learned a decision, but lacks the decision of an earlier slot.
 ///
 /// The gap counts only if several commands have been in flight since the later slot came into use.
 /// With one command at a time, the replica is merely catching up.
