@@ -311,9 +311,18 @@ fn note_names_a_file_with_results_that_is_not_in_unicode() {
 fn email_that_is_nested_too_deeply_is_refused_and_the_other_files_count() {
     let header = "Content-Type: message/rfc822\n";
     let encoded = format!("{header}Content-Transfer-Encoding: quoted-printable\n\n");
-    for (start, depth, is_refused) in
-        [("", 100, false), ("", 101, true), ("", 200_000, true), (&encoded, 10_000, true)]
-    {
+    // In a digest, a part without a type is an email.
+    let digest = "Content-Type: multipart/digest; boundary=b\n\n--b\n\n";
+    for (start, depth, is_refused) in [
+        ("", 100, false),
+        ("", 101, true),
+        ("", 200_000, true),
+        (&encoded, 10_000, true),
+        ("Content-Type: message/global\n\n", 100, true),
+        (digest, 99, false),
+        (digest, 100, true),
+        (&format!("{digest}{encoded}"), 10_000, true),
+    ] {
         let dir = tempdir().unwrap();
         let nested = format!("{header}\n").repeat(depth);
         write(dir.path(), "nested.eml", format!("{start}{nested}Subject: x\n\na/1, skipped: T\n"));

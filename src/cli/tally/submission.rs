@@ -112,9 +112,12 @@ fn is_nested_too_deeply(email: &[u8]) -> bool {
                 bytes[start] = b'x';
             }
         }
-        let parts = parse_email(&bytes).parts.into_iter();
-        let emails = parts.filter(|part| {
-            is_email(part) || part.content_type().is_some_and(|kind| kind.ctype() == "xessage")
+        let parts = parse_email(&bytes).parts;
+        // In a digest, a part without a type is an email.
+        let has_digest = parts.iter().any(|part| part.is_content_type("multipart", "xigest"));
+        let emails = parts.iter().filter(|part| {
+            is_email(part)
+                || part.content_type().map_or(has_digest, |kind| kind.ctype() == "xessage")
         });
         emails.map(|part| part.contents().to_vec()).collect::<Vec<_>>()
     };
