@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+use itertools::Itertools;
 use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders, PartType};
 
 use super::parse::{DistinctLines, StudentResult, results_in};
@@ -102,13 +103,9 @@ fn parse_email(bytes: &[u8]) -> Message<'_> {
 /// function parses a copy in which their types are misspelled, and takes one level at a time.
 fn is_nested_too_deeply(email: &[u8]) -> bool {
     let attached_emails = |mut bytes: Vec<u8>| {
-        for start in 0..bytes.len() {
-            let is_here = |word: &[u8]| {
-                bytes
-                    .get(start..start + word.len())
-                    .is_some_and(|text| text.eq_ignore_ascii_case(word))
-            };
-            if is_here(b"message/") || is_here(b"digest") {
+        let lowercase = bytes.to_ascii_lowercase();
+        for word in ["message/", "digest"] {
+            for start in lowercase.windows(word.len()).positions(|text| text == word.as_bytes()) {
                 bytes[start] = b'x';
             }
         }
@@ -119,7 +116,7 @@ fn is_nested_too_deeply(email: &[u8]) -> bool {
             is_email(part)
                 || part.content_type().map_or(has_digest, |kind| kind.ctype() == "xessage")
         });
-        emails.map(|part| part.contents().to_vec()).collect::<Vec<_>>()
+        emails.map(|part| part.contents().to_vec()).collect_vec()
     };
     let mut level = vec![email.to_vec()];
     for _ in 0..=MAX_EMAIL_DEPTH {
