@@ -17,16 +17,16 @@ pub(super) fn describe_reply_to_learn(
     decision: Option<CommandId>,
 ) -> StepDescription {
     let Some(command) = decision else {
-        return StepDescription {
-            text: format!("{id} has no decision for slot {slot} and does not reply."),
-            summary: format!("{id} has no decision to send"),
-        };
+        return StepDescription::new(
+            format!("{id} has no decision for slot {slot} and does not reply."),
+            format!("{id} has no decision to send"),
+        );
     };
     let name = view.command_name(command);
-    StepDescription {
-        text: format!("{id} replies with decision({slot}, {name})."),
-        summary: format!("{id} sends decision({slot}, {name})"),
-    }
+    StepDescription::new(
+        format!("{id} replies with decision({slot}, {name})."),
+        format!("{id} sends decision({slot}, {name})"),
+    )
 }
 
 /// The narration and the summary of one step.
@@ -35,16 +35,25 @@ pub(super) struct StepDescription {
     pub(super) text: String,
     /// A line for the screen's list of events, without a period.
     pub(super) summary: String,
+    /// The slot that the text is about. `None` leaves the choice to
+    /// [`slot_of_step`](super::slot_of_step), which takes the slot from the step's messages.
+    pub(super) slot: Option<Slot>,
 }
 
 impl StepDescription {
+    pub(super) const fn new(text: String, summary: String) -> Self {
+        Self { text, summary, slot: None }
+    }
+
     /// Describes a step in which `process` receives a message and does nothing worth narrating.
     pub(super) fn for_ignored_message(process: impl Into<ProcessId>) -> Self {
         let process = process.into();
-        Self {
-            text: format!("{process} ignores the message."),
-            summary: format!("{process} ignores a message"),
-        }
+        Self::new(format!("{process} ignores the message."), format!("{process} ignores a message"))
+    }
+
+    /// Records that the text is about `slot`.
+    pub(super) fn about(self, slot: impl Into<Option<Slot>>) -> Self {
+        Self { slot: slot.into(), ..self }
     }
 
     /// Appends `sentence` to the text.

@@ -22,7 +22,7 @@ pub(super) fn describe_action_only(
     summary: String,
 ) -> StepDescription {
     let text = step_action_label(view, step) + ".";
-    StepDescription { text, summary }
+    StepDescription::new(text, summary)
 }
 
 fn step_action_label(view: &ViewOptions, step: &Step) -> String {
@@ -78,7 +78,7 @@ pub(super) fn describe_partition(
     let earlier = step.before.world.partition();
     if earlier.is_some_and(|earlier| !partition.cuts_all_links_of(earlier)) {
         let text = format!("This partition replaces the earlier one: {partition}.");
-        return StepDescription { text, summary };
+        return StepDescription::new(text, summary);
     }
     describe_action_only(view, step, summary)
 }
@@ -143,10 +143,10 @@ pub(super) fn describe_restart(
         Some((leader, ballot)) => format!(". {leader} starts an election with ballot {ballot}"),
         None => recovered_state_clause(view, step, machine),
     };
-    StepDescription {
-        text: format!("{}{outcome}.", step_action_label(view, step)),
-        summary: format!("{machine} restarts"),
-    }
+    StepDescription::new(
+        format!("{}{outcome}.", step_action_label(view, step)),
+        format!("{machine} restarts"),
+    )
 }
 
 pub(super) fn describe_disk_wipe(
@@ -159,7 +159,7 @@ pub(super) fn describe_disk_wipe(
         Machine::Process(_) => " and restarts with no ballot_num and no pvalues".to_owned(),
         Machine::Server(_) => format!(", with its ballot_num and pvalues. {machine} restarts"),
     };
-    StepDescription { text: format!("{label}{outcome}."), summary: label }
+    StepDescription::new(format!("{label}{outcome}."), label)
 }
 
 /// Returns the clause that says how much of its durable state a restarted machine recovers.
@@ -224,10 +224,10 @@ pub(super) fn describe_resend(
 ) -> StepDescription {
     let sent: Vec<&Envelope> = step.sent_messages().collect();
     if sent.is_empty() {
-        return StepDescription {
-            text: format!("{process} has nothing to resend."),
-            summary: format!("{process} has nothing to resend"),
-        };
+        return StepDescription::new(
+            format!("{process} has nothing to resend."),
+            format!("{process} has nothing to resend"),
+        );
     }
     if let ProcessId::Replica(_) = process {
         return describe_replica_resend(process, &sent);
@@ -236,7 +236,7 @@ pub(super) fn describe_resend(
     let summary = format!("{process} resends {count}");
     let with_count = format!("The timer at {process} fires. It resends {count}.");
     let Ok(message) = sent.iter().map(|envelope| &envelope.message).all_equal_value() else {
-        return StepDescription { text: with_count, summary };
+        return StepDescription::new(with_count, summary);
     };
     let node_count = format_count(sent.len(), "node", "nodes");
     let receivers = view.process_list(sent.iter().map(|envelope| envelope.to), &node_count);
@@ -245,7 +245,7 @@ pub(super) fn describe_resend(
         format!("The timer at {process} fires. It resends {label} to {receivers}."),
         with_count,
     ]);
-    StepDescription { text, summary }
+    StepDescription::new(text, summary)
 }
 
 /// Describes a replica's retransmission, in which it repeats its proposals and asks for missing
@@ -258,13 +258,13 @@ fn describe_replica_resend(replica: ProcessId, sent: &[&Envelope]) -> StepDescri
     } else {
         "asks what was decided in"
     };
-    StepDescription {
-        text: first_fitting_narration(
+    StepDescription::new(
+        first_fitting_narration(
             [request, "asks about"]
                 .map(|request| format!("The timer at {replica} fires. It {request} {missing}.")),
         ),
-        summary: format!("{replica} asks about {missing}"),
-    }
+        format!("{replica} asks about {missing}"),
+    )
 }
 
 pub(super) fn describe_p1a_resend(
@@ -279,8 +279,8 @@ pub(super) fn describe_p1a_resend(
     } else {
         ""
     };
-    StepDescription {
-        text: format!("{leader} resends p1a({ballot}) to {acceptor}{reason}."),
-        summary: format!("{leader} resends its p1a to {acceptor}"),
-    }
+    StepDescription::new(
+        format!("{leader} resends p1a({ballot}) to {acceptor}{reason}."),
+        format!("{leader} resends its p1a to {acceptor}"),
+    )
 }

@@ -56,13 +56,13 @@ fn describe_collection_step(
         (GarbageCollectionBranch::CollectReceived { gc_slot }, ProcessId::Acceptor(id)) => {
             describe_collect_message(step, id, gc_slot)
         }
-        (GarbageCollectionBranch::ProposalIgnored { slot, command }, id) => StepDescription {
-            text: join_effect_and_cause(
+        (GarbageCollectionBranch::ProposalIgnored { slot, command }, id) => StepDescription::new(
+            join_effect_and_cause(
                 &format!("{id} ignores {}", view.command_name(command)),
                 &format!("slot {slot} is decided and collected"),
             ),
-            summary: format!("{id} ignores collected slot {slot}"),
-        },
+            format!("{id} ignores collected slot {slot}"),
+        ),
         _ => return None,
     })
 }
@@ -70,37 +70,39 @@ fn describe_collection_step(
 fn describe_progress_message(step: &Step, id: LeaderId, from: ReplicaId) -> StepDescription {
     let [before, after] = [&step.before, &step.after].map(|state| state.world.leader_state(id));
     let gc_slot = after.gc_slot;
+    // This is higher than the slot in the message if a later message has overtaken it.
+    let slot_out = after.slot_outs.get(&from).copied().unwrap_or_default();
     if gc_slot > before.gc_slot {
         let collects = format!("{id} collects the slots below {gc_slot}");
         let text = match step.sent_messages().next() {
             Some(_) => format!("{collects} and sends collect({gc_slot}) to the acceptors."),
             None => format!("{collects}, which a majority of replicas has performed."),
         };
-        return StepDescription { text, summary: format!("{id} collects slots below {gc_slot}") };
+        let summary = format!("{id} collects slots below {gc_slot}");
+        return StepDescription::new(text, summary).about(slot_out);
     }
-    let slot_out = after.slot_outs.get(&from).copied().unwrap_or_default();
     let opening = format!("{id} notes that {from} has reached slot {slot_out}");
     let text = if slot_out > gc_slot {
         format!("{opening}, and waits to hear from a majority.")
     } else {
         format!("{opening}. It has nothing new to collect.")
     };
-    StepDescription { text, summary: format!("{id} notes the progress of {from}") }
+    StepDescription::new(text, format!("{id} notes the progress of {from}")).about(slot_out)
 }
 
 fn describe_collect_message(step: &Step, id: AcceptorId, gc_slot: Slot) -> StepDescription {
     let [before, after] = [&step.before, &step.after].map(|state| state.world.acceptor_state(id));
     if before.gc_slot >= gc_slot {
-        return StepDescription {
-            text: format!("{id} has already collected the slots below {gc_slot}."),
-            summary: format!("{id} ignores a stale collect"),
-        };
+        return StepDescription::new(
+            format!("{id} has already collected the slots below {gc_slot}."),
+            format!("{id} ignores a stale collect"),
+        );
     }
     let discarded = spell_count_with_noun(before.accepted.len() - after.accepted.len(), "pvalue");
-    StepDescription {
-        text: format!("{id} collects the slots below {gc_slot} and discards {discarded}."),
-        summary: format!("{id} collects slots below {gc_slot}"),
-    }
+    StepDescription::new(
+        format!("{id} collects the slots below {gc_slot} and discards {discarded}."),
+        format!("{id} collects slots below {gc_slot}"),
+    )
 }
 
 listing!(

@@ -8,7 +8,7 @@ use std::fmt;
 
 use super::actions::action_label;
 use super::description::{SUMMARY_WIDTH, StepDescription};
-use super::roles::{acceptor, client, leader, replica, takeover};
+use super::roles::{acceptor, client, leader, replica};
 use super::view_options::{HideableConcept, ViewOptions};
 use super::violation::slot_of_violation;
 use super::{environment, garbage_collection};
@@ -86,24 +86,15 @@ pub fn summarize_step(view: &ViewOptions, step: &Step) -> String {
 /// Returns the slot that `step` is about, if any. If the step violates an invariant in some slot,
 /// this is that slot. Otherwise, if the step's narration names slots, this is one of them.
 ///
-/// That is usually the slot of the message that the step acts on, or else the highest slot in the
-/// messages that it sends. The modules that write a sentence about another slot say which one.
-pub(crate) fn slot_of_step(step: &Step) -> Option<Slot> {
+/// Unless the step's [`StepDescription`] has a slot, this is the slot of the
+/// message that the step acts on, or else the highest slot in the messages that it sends.
+pub(crate) fn slot_of_step(view: &ViewOptions, step: &Step) -> Option<Slot> {
     let slot_of = |Envelope { message, .. }: &Envelope| {
         message.slot().or_else(|| Some(message.reported_pvalues()?.last()?.slot))
     };
-    let narrated = match step.action {
-        Action::Deliver(Envelope { to: ProcessId::Leader(id), .. }) => {
-            leader::narrated_slot(step, id).or_else(|| takeover::narrated_slot(step))
-        }
-        Action::Deliver(Envelope { to: ProcessId::Replica(id), .. }) => {
-            replica::narrated_slot(step, id)
-        }
-        _ => None,
-    };
     let violated = step.after.monitor.new_violations().first().and_then(slot_of_violation);
     violated
-        .or(narrated)
+        .or_else(|| describe_step(view, step).slot)
         .or_else(|| slot_of(step.action.envelope()?))
         .or_else(|| step.sent_messages().filter_map(slot_of).max())
 }

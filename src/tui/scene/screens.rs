@@ -81,7 +81,7 @@ impl<'a> Scene<'a> {
             ScreenKind::Page(frame) => {
                 let scene = Self::new(input, RunView::new(input), Story::of(input));
                 let scene = Self {
-                    votes: vote_grid(input),
+                    votes: vote_grid(input, None),
                     narration: page_status_lines(
                         input,
                         &scene.run_view,
@@ -139,9 +139,10 @@ impl<'a> Scene<'a> {
         let progress =
             disclosure.shows_progress.then(|| ProgressVerdict::of(run.state(), run.clock()));
         let scene = Self::new(input, run_view, Story::of(input));
-        let votes = vote_grid(input);
+        let slot = current_slot(input);
+        let votes = vote_grid(input, slot);
         // During timed autoplay, the log grid would shake if it followed every step.
-        let slot = votes.as_ref().map(|grid| grid.slot).or_else(|| current_slot(input));
+        let slot = votes.as_ref().map(|grid| grid.slot).or(slot);
         let current_slot = slot.filter(|_| !input.is_timed_autoplay());
         Self {
             votes,

@@ -15,13 +15,13 @@ use crate::engine::wording::join_with_and;
 ///
 /// In a task, the grid shows the task's slot. In free play, it shows the `current_slot`. The grid
 /// is shown even if that slot has no votes yet, as long as another slot does.
-pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
+pub fn vote_grid(input: &SceneInput<'_>, current_slot: Option<Slot>) -> Option<VoteGrid> {
     let slot = match input.screen {
         ScreenKind::Page(frame) if frame.task_slot.is_none() => {
             return vote_grid_of_most_relevant_slot(input);
         }
         ScreenKind::Page(frame) | ScreenKind::Task { frame, .. } => frame.task_slot,
-        ScreenKind::FreePlay(_) => current_slot(input),
+        ScreenKind::FreePlay(_) => current_slot,
     };
     let grid_with_votes =
         slots_by_relevance(input).find_map(|slot| nonempty_vote_grid(input, slot))?;
@@ -88,7 +88,9 @@ fn slots_by_relevance(input: &SceneInput<'_>) -> impl Iterator<Item = Slot> {
 /// the cluster works on next. Returns `None` if the screen reports no step.
 pub(super) fn current_slot(input: &SceneInput<'_>) -> Option<Slot> {
     let step = last_step_if_reported(input)?;
-    if let Some(slot) = slot_of_step(step).or_else(|| input.next_message().and_then(slot_of)) {
+    if let Some(slot) =
+        slot_of_step(input.view, step).or_else(|| input.next_message().and_then(slot_of))
+    {
         return Some(slot);
     }
     // A client's request has no slot yet. Use the receiving replica's `slot_in`, because the

@@ -51,8 +51,8 @@ impl AcceptorStepNarrator<'_> {
         let max_listed = 2;
         let reported = reply.and_then(|reply| view.format_p1b_report(&reply.message, max_listed));
         let context = self.step.after.world.context();
-        StepDescription {
-            text: match reported {
+        StepDescription::new(
+            match reported {
                 Some(pvalues) => format!("{id} adopts ballot {ballot} and reports {pvalues}."),
                 // With some injected bugs, "will reject lower ballots" would be false, so it is
                 // left out.
@@ -61,25 +61,25 @@ impl AcceptorStepNarrator<'_> {
                 }
                 None => format!("{id} adopts ballot {ballot}."),
             },
-            summary: format!("{id} adopts ballot {ballot}"),
-        }
+            format!("{id} adopts ballot {ballot}"),
+        )
     }
 
     fn describe_repeated_promise(self, ballot: Ballot) -> StepDescription {
         let id = self.id;
-        StepDescription {
-            text: format!("{id} has already adopted ballot {ballot} and confirms it in a p1b."),
-            summary: format!("{id} confirms ballot {ballot}"),
-        }
+        StepDescription::new(
+            format!("{id} has already adopted ballot {ballot} and confirms it in a p1b."),
+            format!("{id} confirms ballot {ballot}"),
+        )
     }
 
     fn describe_p1a_rejection(self, ballot: Ballot, ballot_num: Option<Ballot>) -> StepDescription {
         let id = self.id;
         let cause = self.rejection_reason_clause(ballot, ballot_num);
-        StepDescription {
-            text: join_effect_and_cause(&format!("{id} rejects p1a({ballot})"), &cause),
-            summary: format!("{id} rejects ballot {ballot}"),
-        }
+        StepDescription::new(
+            join_effect_and_cause(&format!("{id} rejects p1a({ballot})"), &cause),
+            format!("{id} rejects ballot {ballot}"),
+        )
     }
 
     /// Returns why an acceptor at `ballot_num` rejects a message in `ballot`.
@@ -96,10 +96,10 @@ impl AcceptorStepNarrator<'_> {
         let Self { view, id, .. } = self;
         let cause = self.rejection_reason_clause(pvalue.ballot, ballot_num);
         let pvalue_text = view.pvalue_notation(pvalue);
-        StepDescription {
-            text: join_effect_and_cause(&format!("{id} rejects p2a({pvalue_text})"), &cause),
-            summary: format!("{id} rejects {pvalue_text}"),
-        }
+        StepDescription::new(
+            join_effect_and_cause(&format!("{id} rejects p2a({pvalue_text})"), &cause),
+            format!("{id} rejects {pvalue_text}"),
+        )
     }
 
     fn describe_accept(self, pvalue: PValue) -> StepDescription {
@@ -121,7 +121,7 @@ impl AcceptorStepNarrator<'_> {
         } else {
             format!("{id} accepts {pvalue_text}.")
         };
-        StepDescription { text, summary: format!("{id} accepts {pvalue_text}") }
+        StepDescription::new(text, format!("{id} accepts {pvalue_text}"))
     }
 
     /// Adds the pvalue that state reduction (section 4.1) discards, if the narration has room.
@@ -135,9 +135,9 @@ impl AcceptorStepNarrator<'_> {
         let Some(discarded) = discarded else {
             return description;
         };
-        let StepDescription { text, summary } = description;
+        let text = description.text;
         let text = first_fitting_narration([format!("{text} It discards {discarded}."), text]);
-        StepDescription { text, summary }
+        StepDescription { text, ..description }
     }
 
     fn describe_quorum_completing_vote(self, pvalue: PValue) -> StepDescription {
@@ -147,16 +147,13 @@ impl AcceptorStepNarrator<'_> {
         let pvalue_text = view.pvalue_notation(pvalue);
         let quorum = step.after.history().quorum_for_slot(slot).noun();
         let chosen = format!("{command} is chosen for slot {slot}");
-        StepDescription {
-            text: first_fitting_narration([
+        StepDescription::new(
+            first_fitting_narration([
                 format!("{id} accepts {pvalue_text}, completing a {quorum}: {chosen}."),
                 format!("{id} accepts {pvalue_text}, so {chosen}."),
             ]),
-            summary: first_fitting_summary([
-                format!("{id} accepts, so {command} is chosen"),
-                chosen,
-            ]),
-        }
+            first_fitting_summary([format!("{id} accepts, so {command} is chosen"), chosen]),
+        )
     }
 }
 

@@ -21,12 +21,10 @@ pub(crate) fn describe_client_step(
         }
         ClientBranch::Response { command, .. } => {
             let name = view.command_name(command);
-            StepDescription {
-                text: format!(
-                    "{id} already has a response to {name}. One replica's answer is enough."
-                ),
-                summary: format!("{id} ignores a duplicate"),
-            }
+            StepDescription::new(
+                format!("{id} already has a response to {name}. One replica's answer is enough."),
+                format!("{id} ignores a duplicate"),
+            )
         }
     }
 }
@@ -39,10 +37,10 @@ fn describe_submission(
 ) -> StepDescription {
     let name = view.command_name(command);
     match &step.action {
-        Action::Submit(_, op) => StepDescription {
-            text: format!("{id} submits command {name}: {}.", view.notation(Detail::Full).op(op)),
-            summary: format!("{id} submits {name}"),
-        },
+        Action::Submit(_, op) => StepDescription::new(
+            format!("{id} submits command {name}: {}.", view.notation(Detail::Full).op(op)),
+            format!("{id} submits {name}"),
+        ),
         _ => {
             let client = step.before.world.client(id);
             let text = if client.is_some_and(|client| client.state.pending.contains(&command)) {
@@ -53,7 +51,7 @@ fn describe_submission(
                 format!("{id} resubmits command {name}.")
             };
             let summary = format!("{id} resubmits {name}");
-            StepDescription { text, summary }
+            StepDescription::new(text, summary)
         }
     }
 }
@@ -70,10 +68,10 @@ fn describe_response(
     };
     let name = view.command_name(command);
     let result = view.notation(Detail::Full).result(result);
-    StepDescription {
-        text: format!("{id} receives the response to {name}: {result}."),
-        summary: format!("{id} gets its response to {name}"),
-    }
+    StepDescription::new(
+        format!("{id} receives the response to {name}: {result}."),
+        format!("{id} gets its response to {name}"),
+    )
 }
 
 listing!(

@@ -58,10 +58,10 @@ impl LeaderStepNarrator<'_> {
         let missing = quorum.missing_reply_count();
         let more = spell_number(missing);
         let needs = format!("{id} needs {}", format_n_more(missing, "vote"));
-        StepDescription {
-            text: format!("{id} {verb} {vote_count} for {pvalue_text} and needs {more} more."),
-            summary: first_fitting_summary([format!("{needs} for {name}"), needs]),
-        }
+        StepDescription::new(
+            format!("{id} {verb} {vote_count} for {pvalue_text} and needs {more} more."),
+            first_fitting_summary([format!("{needs} for {name}"), needs]),
+        )
     }
 
     fn describe_decision(self, pvalue: PValue, quorum: QuorumTally) -> StepDescription {
@@ -71,29 +71,29 @@ impl LeaderStepNarrator<'_> {
         let slot = pvalue.slot;
         let name = view.command_name(pvalue.command);
         let pvalue_text = view.pvalue_notation(pvalue);
-        StepDescription {
-            text: format!(
+        StepDescription::new(
+            format!(
                 "{id} {verb} {vote_count} for {pvalue_text} and sends decision({slot}, {name})."
             ),
-            summary: format!("{id} decides {name} for slot {slot}"),
-        }
+            format!("{id} decides {name} for slot {slot}"),
+        )
     }
 
     fn describe_ignored_rejection(self, cause: &str) -> StepDescription {
         let id = self.id;
-        StepDescription {
-            text: format!("{id} ignores the p2b because {cause}."),
-            summary: format!("{id} ignores a rejection"),
-        }
+        StepDescription::new(
+            format!("{id} ignores the p2b because {cause}."),
+            format!("{id} ignores a rejection"),
+        )
     }
 
     fn describe_commander_exit(self, pvalue: PValue, cause: &str) -> StepDescription {
         let Self { view, id, .. } = self;
         let pvalue_text = view.pvalue_notation(pvalue);
-        StepDescription {
-            text: join_effect_and_cause(&format!("{id} gives up on {pvalue_text}"), cause),
-            summary: format!("{id} abandons {pvalue_text}"),
-        }
+        StepDescription::new(
+            join_effect_and_cause(&format!("{id} gives up on {pvalue_text}"), cause),
+            format!("{id} abandons {pvalue_text}"),
+        )
     }
 }
 

@@ -38,21 +38,6 @@ pub(crate) fn describe_leader_step(
     description.unwrap_or_else(|| StepDescription::for_ignored_message(id))
 }
 
-/// Returns the slot that the narration of the leader's step names, if that differs from the slot of
-/// the delivered message.
-pub(crate) fn narrated_slot(step: &Step, id: LeaderId) -> Option<Slot> {
-    let envelope = step.action.envelope()?;
-    if let (ProcessId::Replica(from), Message::Progress { .. }) = (envelope.from, &envelope.message)
-    {
-        // This is higher than the slot in the message if a later message has overtaken it.
-        return step.after.world.leader_state(id).slot_outs.get(&from).copied();
-    }
-    match main_branch(step, step.before.world.leader_state(id))? {
-        HandlerBranch::Leader(LeaderBranch::ProposalResumed { slot }) => Some(slot),
-        _ => None,
-    }
-}
-
 #[derive(Clone, Copy)]
 pub(super) struct LeaderStepNarrator<'a> {
     pub(super) view: &'a ViewOptions,
@@ -69,10 +54,7 @@ impl<'a> LeaderStepNarrator<'a> {
         Some(match branch {
             LeaderBranch::SpawnScout { ballot } if is_timeout => self.describe_timeout(ballot),
             LeaderBranch::SpawnScout { ballot } => self.describe_election_start(ballot),
-            LeaderBranch::Adopted { ballot } => match self.configuration_of_new_scout() {
-                Some(next) => self.describe_adoption_and_next_scout(ballot, next),
-                None => self.describe_becoming_active(ballot),
-            },
+            LeaderBranch::Adopted { ballot } => self.describe_becoming_active(ballot),
             LeaderBranch::Pmax { .. } => return None,
             LeaderBranch::Preempted { by } => self.describe_preemption(by),
             LeaderBranch::AdoptedTwice { configuration } => self
@@ -147,10 +129,10 @@ impl<'a> LeaderStepNarrator<'a> {
     pub(super) fn describe_ignored_reply(self, reason: &str) -> StepDescription {
         let id = self.id;
         let kind = self.delivered_message().map_or("reply", |reply| reply.kind().name());
-        StepDescription {
-            text: join_effect_and_cause(&format!("{id} ignores the {kind}"), reason),
-            summary: format!("{id} ignores a late {kind}"),
-        }
+        StepDescription::new(
+            join_effect_and_cause(&format!("{id} ignores the {kind}"), reason),
+            format!("{id} ignores a late {kind}"),
+        )
     }
 
     /// Describes a reply that arrives after its scout or commander has exited. The exit may have
@@ -173,10 +155,10 @@ impl<'a> LeaderStepNarrator<'a> {
         } else {
             &format!("it no longer counts replies to that {request}")
         };
-        StepDescription {
-            text: format!("{id} ignores this {reply}: {reason}."),
-            summary: format!("{id} ignores a late {reply}"),
-        }
+        StepDescription::new(
+            format!("{id} ignores this {reply}: {reason}."),
+            format!("{id} ignores a late {reply}"),
+        )
     }
 
     /// If the delivered message is a `p2b` whose commander has already counted a quorum, returns
@@ -198,54 +180,54 @@ impl<'a> LeaderStepNarrator<'a> {
     pub(super) fn describe_duplicate_reply(self, from: AcceptorId, noun: &str) -> StepDescription {
         let id = self.id;
         let sentence = format!("{id} has already counted this {noun} from {from}.");
-        StepDescription { text: sentence, summary: format!("{id} has already counted {from}") }
+        StepDescription::new(sentence, format!("{id} has already counted {from}"))
     }
 
     fn describe_timeout(self, ballot: Ballot) -> StepDescription {
         let id = self.id;
         let rival = monitored_leader_names(&self.step.before.world, id);
         let starts = format!("starts an election with ballot {ballot}");
-        StepDescription {
-            text: first_fitting_narration([
+        StepDescription::new(
+            first_fitting_narration([
                 format!("{id} times out waiting for {rival} and {starts}."),
                 format!("{id} times out and {starts}."),
             ]),
-            summary: format!("{id} times out and tries {ballot}"),
-        }
+            format!("{id} times out and tries {ballot}"),
+        )
     }
 
     fn describe_election_start(self, ballot: Ballot) -> StepDescription {
         let id = self.id;
-        StepDescription {
-            text: format!(
+        StepDescription::new(
+            format!(
                 "{id} starts an election by sending p1a({ballot}) to {}.",
                 self.format_recipient_acceptors()
             ),
-            summary: format!("{id} starts an election with {ballot}"),
-        }
+            format!("{id} starts an election with {ballot}"),
+        )
     }
 
     fn describe_recorded_proposal(self, slot: Slot, command: CommandId) -> StepDescription {
         let Self { view, id, .. } = self;
         let name = view.command_name(command);
         let records = format!("records the proposal of {name} for slot {slot}");
-        StepDescription {
-            text: format!("{id} is passive, so it just {records}."),
-            summary: format!("{id} records {name} for slot {slot}"),
-        }
+        StepDescription::new(
+            format!("{id} is passive, so it just {records}."),
+            format!("{id} records {name} for slot {slot}"),
+        )
     }
 
     fn describe_phase2_start(self, slot: Slot, command: CommandId) -> StepDescription {
         let Self { view, id, .. } = self;
         let ballot = self.before.ballot_num;
         let pvalue = view.pvalue_notation(PValue { slot, ballot, command });
-        StepDescription {
-            text: format!(
+        StepDescription::new(
+            format!(
                 "{id} starts phase 2 by sending p2a({pvalue}) to {}.",
                 self.format_recipient_acceptors()
             ),
-            summary: format!("{id} starts phase 2 for slot {slot}"),
-        }
+            format!("{id} starts phase 2 for slot {slot}"),
+        )
     }
 
     fn describe_slot_already_taken(
@@ -261,10 +243,7 @@ impl<'a> LeaderStepNarrator<'a> {
         } else {
             format!("{id} ignores {name} because it already has {kept_name} for slot {slot}.")
         };
-        StepDescription {
-            text: sentence,
-            summary: format!("{id} keeps {kept_name} for slot {slot}"),
-        }
+        StepDescription::new(sentence, format!("{id} keeps {kept_name} for slot {slot}"))
     }
 
     fn describe_preemption(self, by: Ballot) -> StepDescription {
@@ -285,40 +264,37 @@ impl<'a> LeaderStepNarrator<'a> {
             (Some(ballot), true) => &format!(" and tries {ballot}. One rejection is enough."),
         };
         let summary = format!("{id} is preempted by ballot {by}");
-        StepDescription { text: format!("{summary}{ending}"), summary }
+        StepDescription::new(format!("{summary}{ending}"), summary)
     }
 
     fn describe_sent_ping(self) -> StepDescription {
         let id = self.id;
         let rival = monitored_leader_names(&self.step.before.world, id);
-        StepDescription {
-            text: format!("{id} pings {rival}."),
-            summary: format!("{id} pings {rival}"),
-        }
+        StepDescription::new(format!("{id} pings {rival}."), format!("{id} pings {rival}"))
     }
 
     fn describe_ignored_ping(self) -> StepDescription {
         let id = self.id;
-        StepDescription {
-            text: format!("{id} ignores the ping: it is neither active, scouting nor preempted."),
-            summary: format!("{id} ignores a ping"),
-        }
+        StepDescription::new(
+            format!("{id} ignores the ping: it is neither active, scouting nor preempted."),
+            format!("{id} ignores a ping"),
+        )
     }
 
     fn describe_answered_ping(self) -> StepDescription {
         let id = self.id;
-        StepDescription {
-            text: format!("{id} answers the ping with a pong."),
-            summary: format!("{id} answers a ping"),
-        }
+        StepDescription::new(
+            format!("{id} answers the ping with a pong."),
+            format!("{id} answers a ping"),
+        )
     }
 
     fn describe_pong(self, rival: LeaderId) -> StepDescription {
         let id = self.id;
-        StepDescription {
-            text: format!("{id} receives a pong from {rival} in time, so it keeps waiting."),
-            summary: format!("{id} gets a pong from {rival}"),
-        }
+        StepDescription::new(
+            format!("{id} receives a pong from {rival} in time, so it keeps waiting."),
+            format!("{id} gets a pong from {rival}"),
+        )
     }
 }
 
@@ -338,7 +314,7 @@ pub(super) fn verb_and_reply_count(
 // Narration of the steps in which a leader learns of a configuration or waits for one.
 impl LeaderStepNarrator<'_> {
     /// Returns the new configuration for which the leader starts phase 1 in this step, if any.
-    fn configuration_of_new_scout(self) -> Option<Configuration> {
+    pub(super) fn configuration_of_new_scout(self) -> Option<Configuration> {
         self.step.handler_branches().find_map(|branch| match *branch {
             HandlerBranch::Leader(LeaderBranch::ScoutConfiguration { configuration, .. }) => {
                 Some(configuration)
@@ -360,46 +336,38 @@ impl LeaderStepNarrator<'_> {
     ) -> StepDescription {
         let id = self.id;
         let members = self.acceptor_names(configuration);
-        StepDescription {
-            text: format!(
-                "{id} learns of a new configuration and sends p1a({ballot}) to {members}."
-            ),
-            summary: format!("{id} scouts a new configuration"),
-        }
+        StepDescription::new(
+            format!("{id} learns of a new configuration and sends p1a({ballot}) to {members}."),
+            format!("{id} scouts a new configuration"),
+        )
     }
 
-    fn describe_adoption_and_next_scout(
+    pub(super) fn narrate_adoption_and_next_scout(
         self,
         ballot: Ballot,
         configuration: Configuration,
-    ) -> StepDescription {
+    ) -> String {
         let id = self.id;
         let members = self.acceptor_names(configuration);
-        StepDescription {
-            text: format!(
-                "{id} is active and sends p1a({ballot}) to another configuration: {members}."
-            ),
-            summary: format!("{id} becomes active"),
-        }
+        format!("{id} is active and sends p1a({ballot}) to another configuration: {members}.")
     }
 
     fn describe_deferred_proposal(self, slot: Slot, command: CommandId) -> StepDescription {
         let id = self.id;
         let name = self.view.command_name(command);
-        StepDescription {
-            text: format!("{id} holds {name} until the acceptors of slot {slot} adopt its ballot."),
-            summary: format!("{id} holds {name} for slot {slot}"),
-        }
+        StepDescription::new(
+            format!("{id} holds {name} until the acceptors of slot {slot} adopt its ballot."),
+            format!("{id} holds {name} for slot {slot}"),
+        )
     }
 
     fn describe_deferred_phase2_start(self, slot: Slot) -> StepDescription {
         let id = self.id;
-        StepDescription {
-            text: format!(
-                "{id} learns the configuration of slot {slot} and starts phase 2 for it."
-            ),
-            summary: format!("{id} starts phase 2 for slot {slot}"),
-        }
+        StepDescription::new(
+            format!("{id} learns the configuration of slot {slot} and starts phase 2 for it."),
+            format!("{id} starts phase 2 for slot {slot}"),
+        )
+        .about(slot)
     }
 }
 

@@ -31,31 +31,15 @@ pub(crate) fn describe_replica_step(
     description.unwrap_or_else(|| StepDescription::for_ignored_message(id))
 }
 
-/// Returns a slot that the narration of the replica's step names, or else the slot of the message
-/// that the replica receives.
-pub(crate) fn narrated_slot(step: &Step, id: ReplicaId) -> Option<Slot> {
-    let (mut reconfigured, mut lost, mut proposed, mut awaited) = (None, None, None, None);
-    for branch in replica_branches(step) {
-        match branch {
-            ReplicaBranch::Reconfigure { configuration } => {
-                reconfigured = reconfigured.or(Some(configuration.first_slot()));
-            }
-            ReplicaBranch::ProposalDisplaced { slot, .. } => lost = Some(slot),
-            ReplicaBranch::Propose { slot, .. } => proposed = Some(slot),
-            ReplicaBranch::WindowFull { .. } => {
-                awaited = Some(step.after.world.replica_state(id).slot_out);
-            }
-            _ => {}
-        }
-    }
-    reconfigured.or(lost).or(proposed).or(step.action.envelope()?.message.slot()).or(awaited)
-}
-
 fn replica_branches(step: &Step) -> impl Iterator<Item = ReplicaBranch> {
     step.handler_branches().filter_map(|branch| match *branch {
         HandlerBranch::Replica(branch) => Some(branch),
         _ => None,
     })
+}
+
+fn last_slot(proposals: &[(Slot, CommandId)]) -> Option<Slot> {
+    proposals.last().map(|&(slot, _)| slot)
 }
 
 struct ReplicaStepNarrator<'a> {
@@ -130,21 +114,19 @@ impl<'a> ReplicaStepNarrator<'a> {
     ) -> StepDescription {
         let id = self.id;
         let name = self.view.command_name(command);
-        StepDescription {
-            text: format!(
-                "{id} ignores the request because {name} is already {queued_or_proposed}."
-            ),
-            summary: format!("{id} has already {queued_or_proposed} {name}"),
-        }
+        StepDescription::new(
+            format!("{id} ignores the request because {name} is already {queued_or_proposed}."),
+            format!("{id} has already {queued_or_proposed} {name}"),
+        )
     }
 
     fn describe_already_performed(&self, command: CommandId) -> StepDescription {
         let id = self.id;
         let name = self.view.command_name(command);
-        StepDescription {
-            text: format!("{id} has already performed {name} and resends the response."),
-            summary: format!("{id} resends its response to {name}"),
-        }
+        StepDescription::new(
+            format!("{id} has already performed {name} and resends the response."),
+            format!("{id} resends its response to {name}"),
+        )
     }
 
     fn describe_local_read(&self, command: CommandId) -> Option<StepDescription> {
@@ -152,10 +134,10 @@ impl<'a> ReplicaStepNarrator<'a> {
         let name = self.view.command_name(command);
         let response = &self.step.sent_messages().next()?.message;
         let response = self.view.message_notation(response);
-        Some(StepDescription {
-            text: format!("{id} answers {name} from its own state with {response}."),
-            summary: format!("{id} answers {name} locally"),
-        })
+        Some(StepDescription::new(
+            format!("{id} answers {name} from its own state with {response}."),
+            format!("{id} answers {name} locally"),
+        ))
     }
 
     fn describe_installed_configuration(
@@ -171,10 +153,13 @@ impl<'a> ReplicaStepNarrator<'a> {
         let verb = if members.count() == 1 { "takes" } else { "take" };
         let members = self.view.acceptor_list(members.iter());
         let handover = format!("{members} {verb} over at slot {first_slot}");
-        Some(StepDescription {
-            text: format!("{id} performs reconfiguration {name}: {handover}."),
-            summary: format!("{id} reconfigures at slot {first_slot}"),
-        })
+        Some(
+            StepDescription::new(
+                format!("{id} performs reconfiguration {name}: {handover}."),
+                format!("{id} reconfigures at slot {first_slot}"),
+            )
+            .about(first_slot),
+        )
     }
 
     fn describe_proposals(&self) -> StepDescription {
@@ -182,33 +167,33 @@ impl<'a> ReplicaStepNarrator<'a> {
         let lists = || self.view.proposal_lists_longest_first(&self.proposed);
         let count = format_count(self.proposed.len(), "command", "commands");
         let wordings = lists().chain([count]);
-        StepDescription {
-            text: first_fitting_narration(lists().map(|list| format!("{id} proposes {list}."))),
-            summary: first_fitting_summary(wordings.map(|what| format!("{id} proposes {what}"))),
-        }
+        StepDescription::new(
+            first_fitting_narration(lists().map(|list| format!("{id} proposes {list}."))),
+            first_fitting_summary(wordings.map(|what| format!("{id} proposes {what}"))),
+        )
+        .about(last_slot(&self.proposed))
     }
 
     fn describe_full_window(&self, command: CommandId) -> StepDescription {
         let (id, slot_out) = (self.id, self.after.slot_out);
         let name = self.view.command_name(command);
         let queues = format!("{id} queues {name}: its window is full until it");
-        StepDescription {
-            text: first_fitting_narration([
+        StepDescription::new(
+            first_fitting_narration([
                 format!("{queues} learns the decision for slot {slot_out}."),
                 format!("{queues} performs slot {slot_out}."),
             ]),
-            summary: format!("{id} queues {name}"),
-        }
+            format!("{id} queues {name}"),
+        )
+        .about(slot_out)
     }
 
     fn describe_new_decision(&self, slot: Slot, command: CommandId) -> StepDescription {
         let (id, slot_out) = (self.id, self.after.slot_out);
         let name = self.view.command_name(command);
         let learns = format!("{id} learns that {name} is decided for slot {slot}");
-        let only_learns = |text| StepDescription {
-            text,
-            summary: format!("{id} learns that {name} gets slot {slot}"),
-        };
+        let only_learns =
+            |text| StepDescription::new(text, format!("{id} learns that {name} gets slot {slot}"));
         if slot_out <= slot {
             let wordings = [learns, format!("{id} learns that {name} gets slot {slot}")]
                 .map(|learns| format!("{learns}, but must perform slot {slot_out} first."));
@@ -216,13 +201,10 @@ impl<'a> ReplicaStepNarrator<'a> {
         }
         if let Some(earlier) = self.earlier_slot_of_duplicate(slot) {
             let skips = format!("{id} skips slot {slot}");
-            return self.append_performed_commands(StepDescription {
-                text: join_effect_and_cause(
-                    &skips,
-                    &format!("it performed {name} in slot {earlier}"),
-                ),
-                summary: format!("{id} skips a duplicate of {name}"),
-            });
+            return self.append_performed_commands(StepDescription::new(
+                join_effect_and_cause(&skips, &format!("it performed {name} in slot {earlier}")),
+                format!("{id} skips a duplicate of {name}"),
+            ));
         }
         // A replica that lost its decisions in a crash may have passed this slot already.
         if self.performed.is_empty() {
@@ -238,7 +220,7 @@ impl<'a> ReplicaStepNarrator<'a> {
             short
         };
         let summary = format!("{id} performs {}", self.format_performed_commands());
-        StepDescription { text, summary }
+        StepDescription::new(text, summary)
     }
 
     /// If the replica skipped slot `skipped` as a duplicate, returns the earlier slot in which the
@@ -269,10 +251,10 @@ impl<'a> ReplicaStepNarrator<'a> {
         } else {
             format!("{id} keeps {known_name} in slot {slot} and discards a decision for {name}.")
         };
-        self.append_performed_commands(StepDescription {
-            text: sentence,
-            summary: format!("{id} gets a second decision"),
-        })
+        self.append_performed_commands(StepDescription::new(
+            sentence,
+            format!("{id} gets a second decision"),
+        ))
     }
 
     /// Returns `A` or `A, then B`.
@@ -309,9 +291,9 @@ impl<'a> ReplicaStepNarrator<'a> {
         } else {
             return description;
         };
-        let StepDescription { text, summary } = description;
-        let texts = sentences.iter().map(|sentence| format!("{text} {sentence}"));
-        StepDescription { text: first_fitting_narration(texts), summary }
+        let texts = sentences.iter().map(|sentence| format!("{} {sentence}", description.text));
+        let slot = last_slot(&self.displaced).or(last_slot(&self.proposed));
+        StepDescription { text: first_fitting_narration(texts), slot, ..description }
     }
 
     /// Returns ways to say which commands have lost their slots and what becomes of them, from

@@ -50,10 +50,10 @@ impl LeaderStepNarrator<'_> {
         let id = self.id;
         let promised_by = self.step.after.history().acceptors_that_promised(ballot);
         let (verb, promises) = verb_and_reply_count(quorum, promised_by, "promise");
-        StepDescription {
-            text: format!("{id} {verb} {promises}, so it sends itself adopted({ballot})."),
-            summary: format!("{id} {verb} enough promises"),
-        }
+        StepDescription::new(
+            format!("{id} {verb} {promises}, so it sends itself adopted({ballot})."),
+            format!("{id} {verb} enough promises"),
+        )
     }
 
     fn describe_counted_promise(
@@ -76,10 +76,7 @@ impl LeaderStepNarrator<'_> {
             [Some(with_list), Some(with_count)] => first_fitting_narration([with_list, with_count]),
             _ => format!("{id} {verb} {promises} for ballot {ballot} and needs {more} more."),
         };
-        StepDescription {
-            text,
-            summary: format!("{id} needs {}", format_n_more(missing, "promise")),
-        }
+        StepDescription::new(text, format!("{id} needs {}", format_n_more(missing, "promise")))
     }
 
     fn describe_scout_exit(
@@ -90,10 +87,10 @@ impl LeaderStepNarrator<'_> {
     ) -> StepDescription {
         let id = self.id;
         let effect = format!("{id} gives up on ballot {ballot}");
-        StepDescription {
-            text: join_effect_and_cause(&effect, &format!("{from} has adopted {higher}")),
-            summary: format!("{id} abandons ballot {ballot}"),
-        }
+        StepDescription::new(
+            join_effect_and_cause(&effect, &format!("{from} has adopted {higher}")),
+            format!("{id} abandons ballot {ballot}"),
+        )
     }
 }
 

@@ -77,21 +77,19 @@ impl Takeover {
         replacement.or_else(|| self.forced_and_new_to_leader().exactly_one().ok())
     }
 
+    /// Returns the last of the slots that the narration is about.
+    fn slot(&self) -> Option<Slot> {
+        match self.proposal_to_narrate().or(self.forced.last().copied()) {
+            Some(proposal) => Some(proposal.highest_vote.slot),
+            None => self.proposals.last().map(|&(slot, _)| slot),
+        }
+    }
+
     fn forced_slots_and_commands(&self) -> Vec<(Slot, CommandId)> {
         self.forced
             .iter()
             .map(|proposal| (proposal.highest_vote.slot, proposal.highest_vote.command))
             .collect()
-    }
-}
-
-/// If the leader in `step` starts phase 2, as in a takeover, returns the last of the slots that the
-/// narration is about.
-pub(crate) fn narrated_slot(step: &Step) -> Option<Slot> {
-    let takeover = Takeover::of(step);
-    match takeover.proposal_to_narrate().or(takeover.forced.last().copied()) {
-        Some(proposal) => Some(proposal.highest_vote.slot),
-        None => takeover.proposals.last().map(|&(slot, _)| slot),
     }
 }
 
@@ -174,14 +172,15 @@ pub(crate) fn reported_votes(step: &Step, slot: Slot) -> BTreeSet<PValue> {
 impl LeaderStepNarrator<'_> {
     pub(super) fn describe_becoming_active(self, ballot: Ballot) -> StepDescription {
         let takeover = Takeover::of(self.step);
-        let text = match takeover.proposal_to_narrate() {
-            Some(proposal) => self.narrate_one_forced_proposal(ballot, proposal),
-            None if takeover.forced.is_empty() => {
+        let text = match (self.configuration_of_new_scout(), takeover.proposal_to_narrate()) {
+            (Some(next), _) => self.narrate_adoption_and_next_scout(ballot, next),
+            (None, Some(proposal)) => self.narrate_one_forced_proposal(ballot, proposal),
+            (None, None) if takeover.forced.is_empty() => {
                 self.narrate_own_proposals(ballot, &takeover.proposals)
             }
-            None => self.narrate_forced_proposals(&takeover),
+            (None, None) => self.narrate_forced_proposals(&takeover),
         };
-        StepDescription { text, summary: format!("{} becomes active", self.id) }
+        StepDescription::new(text, format!("{} becomes active", self.id)).about(takeover.slot())
     }
 
     /// Says that `ballot` is adopted, followed by the sentence `outcome`.

@@ -81,7 +81,7 @@ pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
             quiz_choices(frame).iter().positions(|choice| !choice.is_correct).collect();
         let picks = wrong.iter().copied().map(ChoiceState::Picked);
         for (run, choice_state) in iproduct!(runs, chain([ChoiceState::Untouched], picks)) {
-            let votes = vote_grid(&SceneInput::for_page(run, frame));
+            let votes = vote_grid(&SceneInput::for_page(run, frame), None);
             texts.push((panel_of(frame, choice_state, &wrong), votes));
         }
     }
