@@ -282,12 +282,17 @@ fn text_element(cells: &[Cell], area: SpanBounds, color: &str) -> String {
     let bold = if is_bold { " font-weight=\"bold\"" } else { "" };
     let is_italic = cells[0].modifier.contains(Modifier::ITALIC);
     let italic = if is_italic { " font-style=\"italic\"" } else { "" };
-    let is_underlined = cells[0].modifier.contains(Modifier::UNDERLINED);
-    let underline = if is_underlined { " text-decoration=\"underline\"" } else { "" };
+    let line = if cells[0].modifier.contains(Modifier::UNDERLINED) {
+        " text-decoration=\"underline\""
+    } else if cells[0].modifier.contains(Modifier::CROSSED_OUT) {
+        " text-decoration=\"line-through\""
+    } else {
+        ""
+    };
     // Use no-break spaces, because some viewers collapse consecutive ordinary spaces.
     let content = escape_xml(trimmed).replace(' ', "\u{a0}");
     format!(
-        "<text x=\"{x}\" y=\"{y}\" fill=\"{color}\"{bold}{italic}{underline} textLength=\"{length}\" \
+        "<text x=\"{x}\" y=\"{y}\" fill=\"{color}\"{bold}{italic}{line} textLength=\"{length}\" \
          lengthAdjust=\"spacingAndGlyphs\">{content}</text>\n"
     )
 }

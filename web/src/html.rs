@@ -13,11 +13,12 @@ use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 use ratatui::widgets::Borders;
 
-const MODIFIER_CLASSES: [(Modifier, &str); 5] = [
+const MODIFIER_CLASSES: [(Modifier, &str); 6] = [
     (Modifier::BOLD, "bold"),
     (Modifier::ITALIC, "italic"),
     (Modifier::DIM, "dim"),
     (Modifier::UNDERLINED, "underlined"),
+    (Modifier::CROSSED_OUT, "crossed-out"),
     (Modifier::REVERSED, "reversed"),
 ];
 const SIDE_CLASSES: [(Borders, &str); 4] = [

@@ -24,6 +24,7 @@ mod phrases;
 mod progress;
 mod protocol_help;
 pub mod pseudocode;
+mod reports;
 mod roles;
 mod step;
 mod variables;
@@ -48,6 +49,8 @@ pub use losses::loss_note;
 pub use phrases::NARRATION_WIDTH;
 #[doc(hidden)]
 pub use progress::{timed_stall_reason, untimed_stall_reason};
+#[doc(hidden)]
+pub use reports::ReportTable;
 
 pub(crate) use cluster_notes::{
     abandoned_command_note, lagging_replica, lagging_replica_note, missed_decision_note,

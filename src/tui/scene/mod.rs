@@ -55,7 +55,7 @@ pub use story::suggested_message;
 pub use votes::vote_grid;
 
 use crate::engine::narration::pseudocode::OwnerCode;
-use crate::engine::narration::{SafetyStatus, VoteGrid};
+use crate::engine::narration::{ReportTable, SafetyStatus, VoteGrid};
 use crate::engine::sim::{Action, ProgressVerdict};
 use crate::lesson::format::SlotStripSpec;
 use crate::lesson::{LessonFrame, TimedPart};
@@ -79,6 +79,8 @@ pub struct Scene<'a> {
     pub grows_with_terminal: bool,
     /// The vote grid, if there is one.
     pub votes: Option<VoteGrid>,
+    /// The table of reports, in free play. If it fits, it takes the place of the vote grid.
+    pub reports: Option<ReportTable>,
     /// Whether to add the log grid when free play keeps a lesson page's layout. The grid is needed
     /// if some replica's log is not shown in a box.
     pub shows_log_grid: bool,

@@ -13,7 +13,7 @@ use super::queries::{last_step_if_reported, main_content};
 use super::run_view::RunView;
 use super::status_lines::{interactive_status_lines, page_status_lines, plot_status_lines};
 use super::story::Story;
-use super::votes::{chosen_headline, current_slot, slot_with_votes, vote_grid};
+use super::votes::{chosen_headline, current_slot, report_table, slot_with_votes, vote_grid};
 use super::{NarrationStyle, Scene, TextPlacement};
 use crate::engine::narration::pseudocode::OwnerCode;
 use crate::engine::narration::{HideableConcept, SafetyStatus, ViewOptions};
@@ -145,6 +145,7 @@ impl<'a> Scene<'a> {
         let slot = votes.as_ref().map(|grid| grid.slot).or(slot);
         let current_slot = slot.filter(|_| !input.is_timed_autoplay());
         Self {
+            reports: votes.as_ref().and_then(|_| report_table(input, &scene.story)),
             votes,
             run_view: RunView { current_slot, ..run_view },
             progress,
@@ -170,6 +171,7 @@ impl<'a> Scene<'a> {
             text_placement: None,
             grows_with_terminal: false,
             votes: None,
+            reports: None,
             shows_log_grid: false,
             safety: SafetyStatus::from_state(input.run.state()),
             progress: None,

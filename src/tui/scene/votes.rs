@@ -6,7 +6,8 @@ use itertools::chain;
 use super::input::{SceneInput, ScreenKind};
 use super::queries::last_step_if_reported;
 use super::run_view::RunView;
-use crate::engine::narration::{HideableConcept, VoteGrid, slot_of_step};
+use super::story::Story;
+use crate::engine::narration::{HideableConcept, ReportTable, VoteGrid, slot_of_step};
 use crate::engine::protocol::{MessageKind, ProcessId, Slot};
 use crate::engine::sim::{Action, Envelope, ProcessField};
 use crate::engine::wording::join_with_and;
@@ -26,6 +27,14 @@ pub fn vote_grid(input: &SceneInput<'_>, current_slot: Option<Slot>) -> Option<V
     let grid_with_votes =
         slots_by_relevance(input).find_map(|slot| nonempty_vote_grid(input, slot))?;
     slot.map_or(Some(grid_with_votes), |slot| RunView::new(input).vote_grid(slot))
+}
+
+/// Returns the table of reports, if the user is in free play and the last step has one.
+pub(super) fn report_table(input: &SceneInput<'_>, story: &Story<'_>) -> Option<ReportTable> {
+    if !story.mode.is_free_play() || story.step.is_none() {
+        return None;
+    }
+    ReportTable::new(input.run.get_or_replay().past_steps_newest_first().map(|(_, step)| step))
 }
 
 /// Returns the grid of the most relevant slot, or `None` if that slot has no votes. There is no

@@ -17,6 +17,7 @@ use ratatui::text::Line;
 use ratatui::widgets::Widget;
 
 use super::charts::grids::log_grid;
+use super::charts::reports::report_table;
 use super::charts::slot_strip::SlotStrip;
 use super::charts::throughput_plot::ThroughputPlot;
 use super::code_panel::CodePanel;
@@ -159,29 +160,35 @@ pub(super) fn draw_with_grids(
     let width = MIN_GRID_WIDTH + WIDTH_PER_EXTRA_ACCEPTOR * acceptors.saturating_sub(3);
     let grids = cluster::draw(&scene.picture, Some(width), area, buf, clicks);
     let (upper, lower) = (grids.beside_replicas, grids.beside_leaders);
-    if let Some(lower) = lower {
-        let gap = u16::from(upper.is_some_and(|upper| upper.bottom() == lower.y));
-        draw_votes_or_metrics(scene, lower, gap, buf);
-    }
-    let Some(upper) = upper else {
-        return;
-    };
-    if let (None, Some(votes)) = (lower, &scene.votes) {
-        return votes.render(upper, buf);
+    if let (Some(upper), None, Some(_)) = (upper, lower, &scene.votes) {
+        return draw_reports_or_votes(scene, false, upper, buf);
     }
     // During a partition, draw the log grid only on the largest side. Drawing it on a smaller side
     // would suggest that the nodes there know those logs.
-    if grids.largest_side.intersects(upper) {
-        log_grid(&scene.run_view, upper.as_size()).render(upper, buf);
+    let log = upper.filter(|upper| grids.largest_side.intersects(*upper));
+    if let Some(log) = log {
+        log_grid(&scene.run_view, log.as_size()).render(log, buf);
     }
+    let Some(lower) = lower else {
+        return;
+    };
+    if let Some(metrics) = TimedRunMetrics::new(&scene.run_view) {
+        return metrics.draw_compact(lower, buf);
+    }
+    let gap = u16::from(upper.is_some_and(|upper| upper.bottom() == lower.y));
+    let [_, area] = Layout::vertical([Length(gap), Fill(1)]).areas(lower);
+    draw_reports_or_votes(scene, log.is_some(), area, buf);
 }
 
-/// Draws the metrics in timed mode. Otherwise draws the vote grid, below `gap` blank rows.
-fn draw_votes_or_metrics(scene: &Scene<'_>, area: Rect, gap: u16, buf: &mut Buffer) {
-    if let Some(metrics) = TimedRunMetrics::new(&scene.run_view) {
-        metrics.draw_compact(area, buf);
+fn draw_reports_or_votes(
+    scene: &Scene<'_>,
+    is_beside_log_grid: bool,
+    area: Rect,
+    buf: &mut Buffer,
+) {
+    if let Some(table) = report_table(scene, is_beside_log_grid, area.as_size()) {
+        table.render(area, buf);
     } else if let Some(grid) = &scene.votes {
-        let [_, area] = Layout::vertical([Length(gap), Fill(1)]).areas(area);
         grid.render(area, buf);
     }
 }

@@ -135,6 +135,12 @@ pub(crate) fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     Some(first_fitting_narration(notes))
 }
 
+/// Returns `true` if the narration of the takeover in `step` compares votes for different commands.
+pub(crate) fn is_about_competing_votes(step: &Step) -> bool {
+    let proposal = Takeover::of(step).proposal_to_narrate();
+    proposal.is_some_and(|proposal| highest_competing_vote(step, proposal.highest_vote).is_some())
+}
+
 /// Lists the `slots` for which phase 1 has reported no vote. The leader may propose any command for
 /// them. They only "look" free, because a higher ballot may have filled them since.
 fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Option<String> {

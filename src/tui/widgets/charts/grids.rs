@@ -46,7 +46,7 @@ use crate::tui::widgets::voicing_marks::with_stand_ins;
 pub(super) const LOG_LABEL_WIDTH: u16 = 7;
 /// The width of the log grid in [`draw_log_below_divider`]. It is enough for five slots, and leaves
 /// room for the vote grid.
-const LOG_WIDTH_BELOW_DIVIDER: u16 = 27;
+pub(crate) const LOG_WIDTH_BELOW_DIVIDER: u16 = 27;
 const MIN_LOG_CELL_WIDTH: u16 = 4;
 const MAX_LOG_CELL_WIDTH: u16 = 8;
 const MIN_VOTE_LABEL_WIDTH: u16 = 6;
@@ -67,9 +67,7 @@ const VOTE_HEADER_ROWS: u16 = 2;
 /// Returns the log grid, with as many slots as fit in `size`.
 pub(crate) fn log_grid(run_view: &RunView<'_>, size: Size) -> Text<'static> {
     let cell_width = log_cell_width(run_view);
-    let slot_count = size.width.saturating_sub(LOG_LABEL_WIDTH) / cell_width;
-    let columns = slot_count.max(1).into();
-    let grid = LogGrid::including(run_view.run.state(), run_view.current_slot, columns);
+    let grid = log_grid_for_width(run_view, size.width);
     let reconfiguration_slots = run_view.world().new_configuration_start_slots();
     let slots = grid.slots.iter().map(|slot| {
         if reconfiguration_slots.contains(slot) {
@@ -95,6 +93,17 @@ pub(crate) fn log_grid(run_view: &RunView<'_>, size: Size) -> Text<'static> {
     let legend = reconfiguration_legend(run_view, &grid);
     text.extend(legend.or_else(|| first_unperformed_cell_legend(run_view, &grid)));
     text
+}
+
+/// Returns the contents of a log grid that is `width` columns wide.
+pub(super) fn log_grid_for_width(run_view: &RunView<'_>, width: u16) -> LogGrid {
+    let columns = log_column_count(run_view, width);
+    LogGrid::including(run_view.run.state(), run_view.current_slot, columns)
+}
+
+/// Returns the number of slots that a log grid shows in `width` columns.
+pub(super) fn log_column_count(run_view: &RunView<'_>, width: u16) -> usize {
+    (width.saturating_sub(LOG_LABEL_WIDTH) / log_cell_width(run_view)).max(1).into()
 }
 
 /// Draws the replicas' logs at the left of `area`. The first row of `area` holds a divider, `───`,
@@ -125,7 +134,7 @@ pub(crate) fn log_grid_height(run_view: &RunView<'_>) -> u16 {
     min_log_grid_height(run_view) + 2
 }
 
-fn log_cell_width(run_view: &RunView<'_>) -> u16 {
+pub(super) fn log_cell_width(run_view: &RunView<'_>) -> u16 {
     let commands = run_view.world().context().command_ids();
     let widths = commands.map(|command| display_width(command.name().as_str()));
     let widest = widths.max().unwrap_or(0);

@@ -29,6 +29,7 @@ use self::state_tab::{invariant_lines, process_state_lines};
 use super::ClickAreas;
 use super::charts::grids;
 use super::charts::grids::log_grid;
+use super::charts::reports::report_table;
 use super::highlight::{highlight_notation, rejection_style};
 use super::sequence::in_panel::{sequence_diagram_lines, step_number_span};
 use super::sequence::on_page;
@@ -194,6 +195,12 @@ pub(super) fn draw_log_and_vote_grids(scene: &Scene<'_>, area: Rect, buf: &mut B
         .areas(area)
     };
     log_grid(run_view, log.as_size()).render(log, buf);
+    // The table of reports is exactly as wide as the log grid, so that both have the same slots. It
+    // may also use the blank row below the grids.
+    let reports = Rect::new(votes.right() - log.width, votes.y, log.width, votes.height + 1);
+    if let Some(table) = report_table(scene, true, reports.as_size()) {
+        return table.render(reports, buf);
+    }
     match &scene.votes {
         Some(grid) => grid.render(votes, buf),
         None => {

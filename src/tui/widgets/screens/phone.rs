@@ -26,6 +26,7 @@ use crate::tui::app::{App, ClickTarget, Overlay, PanelSize, PanelTab, Session, T
 use crate::tui::scene::picture::{MessageState, MessageView};
 use crate::tui::scene::{Scene, StatusLineTopic};
 use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
+use crate::tui::widgets::charts::reports::report_table;
 use crate::tui::widgets::cluster::TableBorder;
 use crate::tui::widgets::header::verdict_spans;
 use crate::tui::widgets::highlight::highlight_notation;
@@ -142,13 +143,23 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
             log_grid(&scene.run_view, size).render(area, buf);
         }));
     }
-    if let Some(grid) = app.unreachable_votes().or(scene.votes.as_ref()) {
-        let size = grid.min_size();
-        sections.push(PhoneSection::render_fixed_width(size, |area, buf, _| {
-            grid.render(area, buf);
+    sections.extend(votes_section(app, &scene, width));
+    sections
+}
+
+/// Returns the first of these that exists: the votes that the model checker has ruled out, the
+/// table of reports, or the vote grid.
+fn votes_section(app: &App, scene: &Scene<'_>, width: u16) -> Option<PhoneSection> {
+    if app.unreachable_votes().is_none()
+        && let Some(table) = report_table(scene, scene.shows_log_grid, Size::new(width, MAX_ROWS))
+    {
+        let size = Size::new(width, table.height() as u16);
+        return Some(PhoneSection::render_fixed_width(size, |area, buf, _| {
+            table.render(area, buf)
         }));
     }
-    sections
+    let grid = app.unreachable_votes().or(scene.votes.as_ref())?;
+    Some(PhoneSection::render_fixed_width(grid.min_size(), |area, buf, _| grid.render(area, buf)))
 }
 
 /// Returns a list of what the user can tap. If a prompt asks for a node, for example to crash it,

@@ -11,7 +11,8 @@
 
 use itertools::{Itertools, chain, izip};
 
-use crate::engine::narration::{PValueVoteRow, ProofMarks, VoteGrid};
+use crate::engine::narration::{PValueVoteRow, ProofMarks, ReportTable, VoteGrid};
+use crate::engine::protocol::{CommandId, Slot};
 use crate::engine::sim::{Detail, Envelope, Machine, Notation, ProcessField};
 use crate::engine::wording::join_with_and;
 use crate::tui::scene::box_contents::VisibleField;
@@ -22,6 +23,8 @@ use crate::tui::scene::{MainContent, Scene};
 use crate::tui::widgets::text::role_name;
 
 const MAX_LISTED_MESSAGES: usize = 20;
+/// The table of reports is read out for at most this many of its last slots.
+const MAX_REPORTED_SLOTS: usize = 8;
 /// In free play, only this many of the last entries of a list field, such as `proposals`, are
 /// read out. The limit is needed because such lists keep growing as the run goes on. The user can
 /// hear more entries in the panel's State tab.
@@ -39,7 +42,10 @@ pub(super) fn describe_picture(scene: &Scene<'_>) -> Vec<String> {
         }
         MainContent::SequenceOrCosts(_) => {}
     }
-    passages.extend(scene.votes.iter().flat_map(describe_votes));
+    match &scene.reports {
+        Some(table) => passages.push(describe_reports(table)),
+        None => passages.extend(scene.votes.iter().flat_map(describe_votes)),
+    }
     let messages = describe_messages(notation, &scene.picture);
     // A user who has to pick a message needs to hear all of them, not just the new ones. So join
     // them into one passage, which is announced as a whole.
@@ -141,6 +147,27 @@ fn describe_field(field: &VisibleField, max_entries: usize) -> String {
         0 => format!("{name}: {values}{}", field.suffix),
         count => format!("{name}: {count} not listed, then {values}"),
     }
+}
+
+/// Returns a heading, and then a line for each row of `table`.
+fn describe_reports(table: &ReportTable) -> String {
+    let reported = table.reported_slots();
+    let omitted = reported.len().saturating_sub(MAX_REPORTED_SLOTS);
+    let first = reported.into_iter().nth(omitted).unwrap_or_default();
+    let heading = match omitted {
+        0 => "Reported in phase 1:".to_owned(),
+        _ => format!("Reported in phase 1, from slot {first} on. Earlier slots are not listed."),
+    };
+    let list = |commands: Vec<(&Slot, CommandId)>| {
+        let items = commands.iter().map(|(slot, command)| format!("{command} for slot {slot}"));
+        if commands.is_empty() { "nothing".to_owned() } else { join_with_and(items) }
+    };
+    let reports = table.reports.iter().map(|(acceptor, votes)| {
+        let commands = votes.range(first..).map(|(slot, vote)| (slot, vote.command));
+        format!("{acceptor} reported {}.", list(commands.collect()))
+    });
+    let forced = table.forced.range(first..).map(|(slot, command)| (slot, *command));
+    chain!([heading], reports, [format!("Forced: {}.", list(forced.collect()))]).join("\n")
 }
 
 /// Returns a passage for each row of `grid`, followed by passages for its "not chosen" caption and

@@ -25,7 +25,10 @@ use crate::tui::app::{
 };
 use crate::tui::scene::picture::Motion;
 use crate::tui::scene::{MainContent, NarrationStyle, Scene, TextPlacement};
-use crate::tui::widgets::charts::grids::{draw_log_below_divider, min_log_grid_height};
+use crate::tui::widgets::charts::grids::{
+    LOG_WIDTH_BELOW_DIVIDER, draw_log_below_divider, min_log_grid_height,
+};
+use crate::tui::widgets::charts::reports::{self, report_table};
 use crate::tui::widgets::cluster::{
     COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH, TableBorder, fits_as_boxes,
 };
@@ -110,6 +113,27 @@ fn draw_unreachable_votes(
     let area = rows.centered_horizontally(Length(size.width));
     let contents = popup::draw_frame("Can this happen? No", area, backdrop, buf, clicks);
     votes.render(contents, buf);
+}
+
+/// Draws a lesson's `text` beside the vote grid, or beside the table of reports if that fits.
+/// Returns `true` if all of the text fits.
+fn draw_text_and_votes(
+    scene: &Scene<'_>,
+    text: &TextPanel,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) -> bool {
+    // A slide reserves too few rows for the whole table, so its heading goes to its left.
+    let size = Size::new(LOG_WIDTH_BELOW_DIVIDER, area.height + 1);
+    let Some(mut table) = report_table(scene, scene.shows_log_grid, size) else {
+        return text_panel::draw(scene.votes.as_ref(), text, area, buf, clicks);
+    };
+    let widths = [Fill(1), Length(display_width(reports::HEADING)), Length(size.width)];
+    let [left, heading, right] = Layout::horizontal(widths).spacing(1).areas(area);
+    table.lines.remove(0).render(heading, buf);
+    table.render(right, buf);
+    text_panel::draw(None, text, left, buf, clicks)
 }
 
 /// Where the tabbed panel is drawn.
@@ -205,7 +229,8 @@ impl RunScreen<'_> {
                 let is_arriving =
                     matches!(self.scene.picture.motion, Some(Motion::ArrivingAtReceiver { .. }));
                 let scene_after_step = is_arriving.then(|| self.app.scene()).flatten();
-                let votes = scene_after_step.as_ref().unwrap_or(self.scene).votes.as_ref();
+                let scene_after_step = scene_after_step.as_ref().unwrap_or(self.scene);
+                let votes = scene_after_step.votes.as_ref();
 
                 let size = Size::new(area.width, screen_height);
                 let content_and_text =
@@ -225,7 +250,7 @@ impl RunScreen<'_> {
                 [content_area, narration_area, text_area] = split(text_rows.max(log_rows));
                 self.draw_cluster_and_bottom_panel(content_area, buf, state);
                 state.shows_whole_text =
-                    text_panel::draw(votes, text, text_area, buf, &mut state.clicks);
+                    draw_text_and_votes(scene_after_step, text, text_area, buf, &mut state.clicks);
                 if shows_log_grid {
                     draw_log_below_divider(&self.scene.run_view, text_area, buf);
                 }

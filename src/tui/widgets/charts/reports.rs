@@ -1,0 +1,96 @@
+//! Draws the [table of reports](crate::engine::narration::ReportTable), which takes the place of
+//! the [vote grid](super::grids) when a leader takes over several slots:
+//!
+//! ```text
+//! Reported in phase 1 ───
+//! slot  … 2   3   4   5     `…` means that earlier slots have reported votes too
+//! A0      B   ·   D   ·
+//! A1      ·   ·   D   E
+//! forced  B   ·   D   E
+//! ```
+//!
+//! A vote for another command than the forced one is crossed out.
+
+use std::collections::BTreeSet;
+
+use ratatui::layout::Size;
+use ratatui::style::Style;
+use ratatui::text::{Span, Text};
+
+use super::grids::{log_cell_span, log_cell_width, log_column_count, log_grid_for_width, log_row};
+use crate::engine::narration::LogCell;
+use crate::engine::protocol::{CommandId, Slot};
+use crate::tui::scene::Scene;
+use crate::tui::widgets::text::heading_line;
+use crate::tui::widgets::theme::{BOLD, DIM, SELECTED, command_colors};
+
+/// The text of the table's first line.
+pub(crate) const HEADING: &str = "Reported in phase 1";
+/// The rows of the heading, the slot numbers and the forced commands.
+const FIXED_ROWS: usize = 3;
+
+/// Returns the table of reports, or `None` if `scene` has none or it doesn't fit in `size`.
+///
+/// If a log grid of the same width is drawn nearby, the table has the same slots as that grid.
+/// Otherwise it has the last reported slots that fit.
+pub(crate) fn report_table(
+    scene: &Scene<'_>,
+    is_beside_log_grid: bool,
+    size: Size,
+) -> Option<Text<'static>> {
+    let (table, run_view) = (scene.reports.as_ref()?, &scene.run_view);
+    if table.reports.len() + FIXED_ROWS > size.height.into() {
+        return None;
+    }
+    let (reported, cell_width) = (table.reported_slots(), log_cell_width(run_view));
+    let slots = if is_beside_log_grid {
+        log_grid_for_width(run_view, size.width).slots
+    } else {
+        last_slots(&reported, log_column_count(run_view, size.width))?
+    };
+    let name = |command| log_cell_span(run_view, LogCell::Performed(command), cell_width).content;
+    let row = |label: String, cell: &dyn Fn(&Slot) -> Option<Span<'static>>| {
+        let cells = slots.iter().map(|slot| cell(slot).unwrap_or(Span::styled("·", DIM)));
+        log_row(Span::styled(label, BOLD), cells, cell_width)
+    };
+
+    let label = if reported.first() < slots.first() { "slot  …" } else { "slot" };
+    let numbers = slots.iter().map(|slot| Span::raw(slot.to_string()));
+    let mut numbers = log_row(Span::styled(label, DIM), numbers, cell_width);
+    if reported.last() > slots.last() {
+        // The mark replaces the gap after the last column, so it always fits.
+        *numbers.spans.last_mut()? = Span::styled("…", DIM);
+    }
+    let mut text = Text::from_iter([heading_line(HEADING, size.width), numbers]);
+    text.extend(table.reports.iter().map(|(acceptor, votes)| {
+        row(acceptor.to_string(), &|slot| {
+            let command = votes.get(slot)?.command;
+            Some(Span::styled(name(command), vote_style(command, table.forced.get(slot))))
+        })
+    }));
+    text.push_line(row("forced".to_owned(), &|slot| {
+        Some(Span::styled(name(*table.forced.get(slot)?), SELECTED.patch(BOLD)))
+    }));
+    Some(text)
+}
+
+/// Returns the last `count` of the `reported` slots. If there is room for all of them and for the
+/// slots between them, returns those slots too, because they show where the leader is free.
+fn last_slots(reported: &BTreeSet<Slot>, count: usize) -> Option<Vec<Slot>> {
+    let (Slot(first), Slot(last)) = (*reported.first()?, *reported.last()?);
+    Some(if ((last - first) as usize) < count {
+        (first..=last).map(Slot).collect()
+    } else {
+        reported.iter().copied().skip(reported.len().saturating_sub(count)).collect()
+    })
+}
+
+/// Returns the style of a reported vote for `command`, given the `forced` command of its slot.
+fn vote_style(command: CommandId, forced: Option<&CommandId>) -> Style {
+    match forced {
+        Some(&forced) if forced == command => command_colors(command).as_text(),
+        Some(_) => DIM.crossed_out(),
+        // The leader skips this slot, for example because it has been garbage collected.
+        None => DIM,
+    }
+}
