@@ -11,8 +11,12 @@
 //! A status or a heading often comes in several versions, called its *wordings*. They are listed
 //! longest first, and the screen uses the first one that fits.
 
+mod fields;
+
 use std::fmt;
 
+pub(super) use fields::mark_replaced_proposals;
+pub use fields::{VisibleField, visible_fields};
 use itertools::{Itertools, iproduct};
 
 use super::rejection::Rejection;
@@ -20,12 +24,11 @@ use crate::engine::narration::{
     HideableConcept, ViewOptions, highest_competing_vote, reported_votes,
 };
 use crate::engine::protocol::{
-    AcceptorId, AcceptorSet, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch,
-    MessageKind, PValue, PhaseRequest, ProcessId, QuorumTally, ScoutBranch, Slot,
+    AcceptorId, AcceptorSet, CommanderBranch, HandlerBranch, Leader, LeaderBranch, MessageKind,
+    PValue, PhaseRequest, ProcessId, QuorumTally, ScoutBranch,
 };
 use crate::engine::sim::{
-    ActionClass, Detail, FieldValue, Notation, ProcessField, ProcessRef, State, Step, Violation,
-    World, recent_process_fields,
+    ActionClass, Detail, ProcessField, ProcessRef, State, Step, Violation, World,
 };
 use crate::engine::wording::{comma_separated, format_count, join_with_and};
 
@@ -378,121 +381,4 @@ fn vote_comparison_wordings(
     };
     let losers = [all_losers.as_slice(), &closest_rival];
     Some(iproduct!(losers, [Detail::Full, Detail::Compact]).map(wording).dedup().collect())
-}
-
-/// A variable of a process, formatted for its box.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct VisibleField {
-    /// The variable.
-    pub field: ProcessField,
-    /// Whether it is displayed as a list rather than as a single value.
-    pub is_list: bool,
-    /// The text of each entry, and whether the last step added or changed that entry. A single
-    /// value is one entry. For a list, these are its last entries, sorted by slot and then by
-    /// ballot.
-    pub values: Vec<(String, bool)>,
-    /// The value that the last step replaced, unless the variable is a list.
-    pub previous_value: Option<String>,
-    /// Text to append if there is room. An acceptor's initial ballot gets the suffix ` (none)`,
-    /// because a bare `0` could be mistaken for `0.0`.
-    pub suffix: &'static str,
-    /// Number of entries that were left out at the front of `values`.
-    pub omitted: usize,
-    /// Whether the process is down, and the variable was not on its disk.
-    pub is_lost_in_crash: bool,
-}
-
-impl VisibleField {
-    /// Returns the highest index in `values` of an entry that was just added or changed.
-    pub fn last_changed_index(&self) -> Option<usize> {
-        self.values.iter().rposition(|(_, is_new)| *is_new)
-    }
-}
-
-/// Returns the fields of `process` that `view` shows, with at most `max_entries` entries per list.
-///
-/// Changes are marked relative to `before`, the world before the last step. The cost depends on
-/// `max_entries`, not on the length of the lists.
-pub fn visible_fields(
-    view: &ViewOptions,
-    before: Option<&World>,
-    after: &World,
-    process: ProcessId,
-    max_entries: usize,
-) -> Vec<VisibleField> {
-    let notation = view.notation(Detail::Full);
-    let [old_fields, new_fields] = [before.unwrap_or(after), after]
-        .map(|world| recent_process_fields(world, process, max_entries));
-    let mut fields = Vec::new();
-    for (index, (field, new)) in new_fields.iter().enumerate() {
-        let old = old_fields.get(index).map_or(new, |(_, old)| old);
-        if !view.shows_in_box(process, *field) {
-            continue;
-        }
-        let (is_list, omitted) = match new {
-            FieldValue::List { omitted, .. } => (true, *omitted),
-            _ => (false, 0),
-        };
-        let values = new.entries().iter().map(|entry| format_entry(notation, entry, old.entries()));
-        fields.push(VisibleField {
-            field: *field,
-            is_list,
-            values: values.collect(),
-            suffix: if *new == FieldValue::Ballot(None) { " (none)" } else { "" },
-            previous_value: (!is_list && old != new).then(|| notation.value(old)),
-            omitted,
-            is_lost_in_crash: !after.is_up(process) && !field.is_on_disk(after, process),
-        });
-    }
-    fields
-}
-
-/// Returns the text of `entry`, and `true` if it is not in `old`. A command that has replaced
-/// another in its slot is written `⟨1, B → A⟩`.
-fn format_entry(notation: Notation, entry: &FieldValue, old: &[FieldValue]) -> (String, bool) {
-    if old.contains(entry) {
-        return (notation.value(entry), false);
-    }
-    let replacement = old.iter().find_map(|earlier| match (earlier, entry) {
-        (FieldValue::CommandInSlot(old_slot, old), FieldValue::CommandInSlot(slot, new))
-            if old_slot == slot =>
-        {
-            Some(format_replacement(notation, *slot, *old, *new))
-        }
-        _ => None,
-    });
-    (replacement.unwrap_or_else(|| notation.value(entry)), true)
-}
-
-fn format_replacement(notation: Notation, slot: Slot, old: CommandId, new: CommandId) -> String {
-    let change = format!("{} → {}", notation.command(old), notation.command(new));
-    notation.tuple(&[slot.to_string(), change])
-}
-
-/// If `process` is a leader, rewrites each proposal that `step` replaced in the form `⟨1, B → A⟩`.
-/// `fields` must be the leader's fields after that step, with no changes marked.
-pub(super) fn mark_replaced_proposals(
-    fields: &mut [VisibleField],
-    view: &ViewOptions,
-    step: &Step,
-    process: ProcessId,
-) {
-    let ProcessId::Leader(id) = process else {
-        return;
-    };
-    let Some(proposals) = fields.iter_mut().find(|field| field.field == ProcessField::Proposals)
-    else {
-        return;
-    };
-    let notation = view.notation(Detail::Full);
-    let old_proposals = &step.before.world.leader_state(id).proposals;
-    let new_proposals = &step.after.world.leader_state(id).proposals;
-    let listed_proposals = new_proposals.iter().skip(proposals.omitted);
-    for (value, (&slot, &new)) in proposals.values.iter_mut().zip(listed_proposals) {
-        if let Some(&old) = old_proposals.get(&slot)
-            && old != new
-        {
-            *value = (format_replacement(notation, slot, old, new), true);
-        }
-    }
 }
