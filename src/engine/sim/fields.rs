@@ -1,7 +1,7 @@
 //! The variables (*fields*) of each process, as a list of names and values. Every display of a
 //! process's state reads this list, and so do the assertions in lessons.
 
-use std::fmt;
+use std::{fmt, iter};
 
 use strum::{Display, IntoStaticStr};
 
@@ -37,6 +37,28 @@ pub(crate) fn recent_process_fields(
     let mut fields = vec![(ProcessField::Up, text(&world.is_up(process)))];
     fields.extend(role_fields);
     fields
+}
+
+/// Returns the entries of `field` from slot `first` on, each with its slot. The result is empty
+/// unless that field of `process` is a list of votes, proposals or decisions.
+pub(crate) fn entries_from_slot<'a>(
+    world: &'a World,
+    process: ProcessId,
+    field: ProcessField,
+    first: Slot,
+) -> Box<dyn Iterator<Item = (Slot, FieldValue)> + 'a> {
+    let commands: &SharedMap<Slot, CommandId> = match (world.process(process), field) {
+        (Some(ProcessRef::Acceptor(node)), ProcessField::Accepted) => {
+            let votes = node.state.accepted.range(*PValue::range_for_slot(first).start()..);
+            return Box::new(votes.map(|&vote| (vote.slot, FieldValue::PValue(vote))));
+        }
+        (Some(ProcessRef::Leader(node)), ProcessField::Proposals) => &node.state.proposals,
+        (Some(ProcessRef::Replica(node)), ProcessField::Proposals) => &node.state.proposals,
+        (Some(ProcessRef::Replica(node)), ProcessField::Decisions) => &node.state.decisions,
+        _ => return Box::new(iter::empty()),
+    };
+    let entries = commands.range(first..);
+    Box::new(entries.map(|(&slot, &command)| (slot, FieldValue::CommandInSlot(slot, command))))
 }
 
 #[derive(Clone, Copy)]

@@ -70,7 +70,7 @@ pub use size::RunSize;
 #[doc(hidden)]
 pub use timed::{PlotQuantity, TimeAxisMark};
 
-pub(crate) use fields::recent_process_fields;
+pub(crate) use fields::{entries_from_slot, recent_process_fields};
 pub(crate) use invariants::{violates_agreement, violates_agreement_in};
 pub(crate) use predicate::message_tokens;
 pub(crate) use preemption::{in_order_to_ask, pick_rival};

@@ -13,7 +13,7 @@ use super::picture::{ClientView, NameView, NodeBadge, ProcessBox, SideView};
 use super::story::Story;
 use crate::engine::narration::HideableConcept::{Chosen, Clients};
 use crate::engine::narration::{ProcessGroup, ViewOptions, outdated_leaders};
-use crate::engine::protocol::{Ballot, ClientId, LeaderId, Phase, ProcessId, ReplicaId};
+use crate::engine::protocol::{Ballot, ClientId, LeaderId, Phase, ProcessId, ReplicaId, Slot};
 use crate::engine::sim::{
     AcceptorStatus, Action, CommandConflict, ConflictKind, FailureDetector, Machine, ProcessField,
     State, Step, Violation, World, recent_process_fields,
@@ -47,6 +47,11 @@ fn process_box(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) ->
     if let Some(step) = story.step_for_replaced_proposals {
         mark_replaced_proposals(&mut fields, view, step, process);
     }
+    if let Some(slot) = slot_to_keep_in_sight(story, world, process) {
+        for field in &mut fields {
+            field.keep_slot_in_sight(view, (world_before, world), process, MAX_LIST_ENTRIES, slot);
+        }
+    }
     // Don't mark changes while the user is selecting something, because changes and selections are
     // both drawn in reverse video.
     let marks_changes =
@@ -58,6 +63,7 @@ fn process_box(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) ->
         ballot_that_colors_title: None,
         changed_fields: marks_changes.then(|| changed_fields(&fields)),
         fields,
+        shortens_more_to_ellipsis: story.mode.is_free_play(),
         vote_for_newly_chosen: None,
         status_wordings: process_status_wordings(view, world, step, process),
         tally: None,
@@ -102,6 +108,21 @@ fn process_box(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) ->
         ProcessId::Client(_) | ProcessId::Replica(_) => {}
     }
     node
+}
+
+/// Returns the slot whose entries the lists of `process` should show, or `None` if they should show
+/// their ends.
+fn slot_to_keep_in_sight(story: &Story<'_>, world: &World, process: ProcessId) -> Option<Slot> {
+    let step = story.step.filter(|_| story.mode.is_free_play())?;
+    let is_receiver = matches!(&step.action, Action::Deliver(envelope) if envelope.to == process);
+    match process {
+        // A replica's lists would flicker if they followed every step.
+        ProcessId::Replica(id) => Some(world.replica_state(id).slot_out),
+        // A passive leader takes no part in the steps of the other processes.
+        ProcessId::Leader(id) if !world.leader_state(id).active && !is_receiver => None,
+        ProcessId::Leader(_) | ProcessId::Acceptor(_) => story.slot,
+        ProcessId::Client(_) => None,
+    }
 }
 
 /// Returns the failure detector of `leader` and the time until it expires, if one is running.

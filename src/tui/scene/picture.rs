@@ -167,6 +167,8 @@ pub struct ProcessBox {
     pub ballot_that_colors_title: Option<Ballot>,
     /// Its variables, with the last entries of each list.
     pub fields: Vec<VisibleField>,
+    /// Whether a list with no room for `+4 more` writes `…` instead of `+4`.
+    pub shortens_more_to_ellipsis: bool,
     /// The fields that the last step changed, the most important first. The first of them that fits
     /// in the box is drawn in reverse video.
     ///

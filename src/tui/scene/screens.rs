@@ -8,7 +8,7 @@ use super::boxes::{client_views, process_boxes, side_views};
 use super::disclosure::{DetailLevel, Disclosure, Spoiler};
 use super::input::{SceneInput, ScreenKind};
 use super::messages::message_views;
-use super::picture::ClusterPicture;
+use super::picture::{ClusterPicture, PictureMode};
 use super::queries::{last_step_if_reported, main_content};
 use super::run_view::RunView;
 use super::status_lines::{interactive_status_lines, page_status_lines, plot_status_lines};
@@ -39,9 +39,14 @@ impl<'a> Scene<'a> {
             && !frame.runs_for_layout.iter().any(is_sampled);
         for run in chain(&*frame.runs_for_layout, is_missing.then_some(&frame.run)) {
             // These pictures only serve to size the boxes. Build them as the sandbox would, so that
-            // they don't change as the user steps through the page.
+            // they don't change as the user steps through the page. They take a task's mode, because
+            // the boxes of free play have different text from those of a lesson.
             let input = &SceneInput::new(run, input.view);
-            let story = Story { merges_labels_across_slots: false, ..Story::of(input) };
+            let story = Story {
+                merges_labels_across_slots: false,
+                mode: PictureMode::Task,
+                ..Story::of(input)
+            };
             scene.picture.pictures_of_all_page_steps.push(picture(input, &story));
         }
         scene
@@ -138,8 +143,8 @@ impl<'a> Scene<'a> {
         let run_view = RunView::new(input);
         let progress =
             disclosure.shows_progress.then(|| ProgressVerdict::of(run.state(), run.clock()));
-        let scene = Self::new(input, run_view, Story::of(input));
         let slot = current_slot(input);
+        let scene = Self::new(input, run_view, Story { slot, ..Story::of(input) });
         let votes = vote_grid(input, slot);
         // During timed autoplay, the log grid would shake if it followed every step.
         let slot = votes.as_ref().map(|grid| grid.slot).or(slot);

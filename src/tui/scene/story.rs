@@ -13,7 +13,7 @@ use super::queries::{just_sent_messages, last_step_if_reported, shown_delivery};
 use super::rejection::Rejection;
 use super::run_view::is_displayed;
 use crate::engine::narration::Milestone;
-use crate::engine::protocol::ProcessId;
+use crate::engine::protocol::{ProcessId, Slot};
 use crate::engine::sim::{Action, Envelope, Step};
 use crate::engine::timeline::RunTree;
 use crate::lesson::LessonFrame;
@@ -29,6 +29,8 @@ pub(super) struct Story<'a> {
     /// Like `step`, but the boxes mark only the proposals that this step replaced. Only exported
     /// figures set this, because they have no `step` and mark no other changes.
     pub(super) step_for_replaced_proposals: Option<&'a Step>,
+    /// The slot that `step` is about. In free play, a long list keeps this slot in sight.
+    pub(super) slot: Option<Slot>,
     /// The message that the picture is about.
     pub(super) subject: Option<Subject<'a>>,
     /// The next message to be delivered.
@@ -91,6 +93,7 @@ impl<'a> Story<'a> {
         Self {
             step,
             step_for_replaced_proposals: None,
+            slot: None,
             subject: if input.is_animating_delivery() {
                 next.map(Subject::InFlight)
             } else {

@@ -1,9 +1,14 @@
 //! Formats the variables of a process for its box, and marks what the last step has changed.
 
+use std::ops::Range;
+
+use itertools::{Itertools, chain};
+
 use crate::engine::narration::ViewOptions;
 use crate::engine::protocol::{CommandId, ProcessId, Slot};
 use crate::engine::sim::{
-    Detail, FieldValue, Notation, ProcessField, Step, World, recent_process_fields,
+    Detail, FieldValue, Notation, ProcessField, Step, World, entries_from_slot,
+    recent_process_fields,
 };
 
 /// A variable of a process, formatted for its box.
@@ -24,14 +29,74 @@ pub struct VisibleField {
     pub suffix: &'static str,
     /// Number of entries that were left out at the front of `values`.
     pub omitted: usize,
+    /// The [indices](Self::entry) of the entries that should stay in sight if the list doesn't fit.
+    /// They all belong to one slot. The range is empty if the list should show its end.
+    pub in_sight: Range<usize>,
+    /// If `in_sight` begins before `values` does, these are the entries from there on. They need
+    /// not reach all the way to `values`.
+    earlier_values: Vec<(String, bool)>,
     /// Whether the process is down, and the variable was not on its disk.
     pub is_lost_in_crash: bool,
 }
 
 impl VisibleField {
-    /// Returns the highest index in `values` of an entry that was just added or changed.
+    /// Returns the length of the whole list.
+    pub const fn entry_count(&self) -> usize {
+        self.omitted + self.values.len()
+    }
+
+    /// Returns the entry at `index` of the whole list, or `None` if it hasn't been formatted.
+    pub fn entry(&self, index: usize) -> Option<&(String, bool)> {
+        match index.checked_sub(self.omitted) {
+            Some(index) => self.values.get(index),
+            None => self.earlier_values.get(index.checked_sub(self.in_sight.start)?),
+        }
+    }
+
+    /// Returns the formatted entries in order, each with its [index](Self::entry).
+    pub fn entries(&self) -> impl Iterator<Item = (usize, &(String, bool))> {
+        chain((self.in_sight.start..).zip(&self.earlier_values), (self.omitted..).zip(&self.values))
+    }
+
+    /// Returns the [index](Self::entry) of the last entry that was just added or changed. An entry
+    /// that should stay in sight takes precedence over the others.
     pub fn last_changed_index(&self) -> Option<usize> {
-        self.values.iter().rposition(|(_, is_new)| *is_new)
+        let changed = self.entries().filter(|(_, (_, is_new))| *is_new).map(|(index, _)| index);
+        changed.max_by_key(|index| self.in_sight.contains(index))
+    }
+
+    /// Marks the entries for `slot` as those that should stay in sight, if the list has any. If
+    /// they come before `values`, formats up to `max_entries` entries from there on.
+    ///
+    /// The other arguments are the same as for [`visible_fields`].
+    pub(in crate::tui::scene) fn keep_slot_in_sight(
+        &mut self,
+        view: &ViewOptions,
+        (before, after): (Option<&World>, &World),
+        process: ProcessId,
+        max_entries: usize,
+        slot: Slot,
+    ) {
+        let field = self.field;
+        let from_slot = |world| entries_from_slot(world, process, field, slot);
+        let count = from_slot(after).take_while(|(other, _)| *other == slot).count();
+        if count == 0 {
+            return;
+        }
+        // After a duel, one slot may have more votes than can be listed. Keep its highest ballots.
+        let skipped = count.saturating_sub(max_entries);
+        let first = self.entry_count() - from_slot(after).count();
+        self.in_sight = first + skipped..first + count;
+
+        let missing = self.omitted.saturating_sub(self.in_sight.start).min(max_entries);
+        let new = from_slot(after).skip(skipped).take(missing).collect_vec();
+        let Some(&(last_slot, _)) = new.last() else {
+            return;
+        };
+        let old = from_slot(before.unwrap_or(after)).take_while(|(other, _)| *other <= last_slot);
+        let (old, notation) = (old.map(|(_, old)| old).collect_vec(), view.notation(Detail::Full));
+        self.earlier_values =
+            new.iter().map(|(_, entry)| format_entry(notation, entry, &old)).collect();
     }
 }
 
@@ -67,6 +132,8 @@ pub fn visible_fields(
             suffix: if *new == FieldValue::Ballot(None) { " (none)" } else { "" },
             previous_value: (!is_list && old != new).then(|| notation.value(old)),
             omitted,
+            in_sight: 0..0,
+            earlier_values: Vec::new(),
             is_lost_in_crash: !after.is_up(process) && !field.is_on_disk(after, process),
         });
     }

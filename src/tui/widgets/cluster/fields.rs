@@ -5,6 +5,7 @@
 //! accepted: [⟨0.0, 1, A⟩,         a list with room for two rows
 //!  ⟨0.0, 2, B⟩]
 //! accepted: [+1 more,⟨0.0,2,B⟩]   the same list in one row, with one entry left out
+//! accepted: […⟨0.0,2,B⟩…]         a longer list, with no room to count the other entries
 //! ```
 
 use std::borrow::Cow;
@@ -27,8 +28,10 @@ use crate::tui::widgets::theme::{
 #[derive(Clone, Copy)]
 pub(super) struct StyledField<'a> {
     field: &'a VisibleField,
-    /// The index of the value that has to be visible, and its style.
+    /// The [index](VisibleField::entry) of the value that has to be visible, and its style.
     emphasized_value: Option<(usize, Style)>,
+    /// How to mark the entries that are left out if there is no room for the word "more".
+    short_omission_mark: OmissionMark,
 }
 
 impl<'a> StyledField<'a> {
@@ -40,19 +43,25 @@ impl<'a> StyledField<'a> {
     ) -> Self {
         let vote_for_newly_chosen =
             node.vote_for_newly_chosen.as_ref().and_then(|(text, command)| {
-                let index = field.values.iter().position(|(value, _)| value == text)?;
+                let (index, _) = field.entries().find(|(_, (value, _))| value == text)?;
                 Some((index, reversed_keeping_fill(command_colors(*command).as_fill())))
             });
         let is_in_reverse_video = field_in_reverse_video(node, drawn_fields) == Some(field.field);
         let style = if is_in_reverse_video { SELECTED.patch(BOLD) } else { BOLD };
         let changed = field.last_changed_index().map(|index| (index, style));
-        Self { field, emphasized_value: vote_for_newly_chosen.or(changed) }
+        let short_omission_mark = if node.shortens_more_to_ellipsis {
+            OmissionMark::Ellipsis
+        } else {
+            OmissionMark::Count
+        };
+        Self { field, emphasized_value: vote_for_newly_chosen.or(changed), short_omission_mark }
     }
 
     /// Formats `name: value` in at most `max_rows` lines of `width` cells.
     ///
-    /// A list that doesn't fit shows its last entries. If that would hide the emphasized entry, the
-    /// list starts at that entry. In a narrow box, the name is shortened or left out.
+    /// A list that doesn't fit shows its last entries. If that would hide a
+    /// [wanted](Self::wanted_entries) entry, the list starts at that entry. In a narrow box, the
+    /// name is shortened or left out.
     pub(super) fn lines(self, width: u16, max_rows: u16) -> Vec<Line<'static>> {
         let name = self.field.field.name();
         if self.field.is_lost_in_crash {
@@ -66,7 +75,7 @@ impl<'a> StyledField<'a> {
                 label,
                 width,
                 max_rows,
-                says_more: true,
+                mark: OmissionMark::Words,
             });
             let lines = lists.into_iter().find_map(ListFormatter::format);
             return lines.unwrap_or_else(|| vec![lists[0].single_entry_line()]);
@@ -93,9 +102,26 @@ impl<'a> StyledField<'a> {
             let texts = self.change_text().into_iter().chain([self.single_value().to_owned()]);
             return self.highlight(0, &first_fitting_text(texts, width));
         }
-        let list = ListFormatter { styled: self, label: "", width, max_rows: 1, says_more: true };
+        let list = ListFormatter {
+            styled: self,
+            label: "",
+            width,
+            max_rows: 1,
+            mark: OmissionMark::Words,
+        };
         let line = list.format().and_then(|mut lines| lines.pop());
         line.unwrap_or_else(|| list.single_entry_line())
+    }
+
+    /// Returns the indices of the entries to show if the list doesn't fit. The last of them matters
+    /// most. The range is empty if the list should show its end.
+    fn wanted_entries(self) -> Range<usize> {
+        let in_sight = self.field.in_sight.clone();
+        match self.emphasized_value {
+            Some((index, _)) if in_sight.contains(&index) => in_sight.start..index + 1,
+            Some((index, _)) => index..index + 1,
+            None => in_sight,
+        }
     }
 
     fn single_value(self) -> &'a str {
@@ -109,7 +135,7 @@ impl<'a> StyledField<'a> {
 
     /// Styles `text`, which stands for the value at `index`.
     fn highlight(self, index: usize, text: &str) -> Line<'static> {
-        let style = match (self.emphasized_value, self.field.values.get(index)) {
+        let style = match (self.emphasized_value, self.field.entry(index)) {
             (Some((focused, style)), _) if focused == index => style,
             (_, Some((_, true))) => BOLD,
             _ => PLAIN,
@@ -185,8 +211,19 @@ struct ListFormatter<'a> {
     label: &'a str,
     width: u16,
     max_rows: u16,
-    /// Whether a list without spaces still writes `+1 more` rather than `+1`.
-    says_more: bool,
+    /// How a list without spaces marks the entries that it leaves out.
+    mark: OmissionMark,
+}
+
+/// What stands for the entries that a list leaves out.
+#[derive(Clone, Copy)]
+enum OmissionMark {
+    /// `+4 more`
+    Words,
+    /// `+4`
+    Count,
+    /// `…`
+    Ellipsis,
 }
 
 /// The entries of a list that are shown, and how they are broken into lines.
@@ -202,11 +239,10 @@ impl ListFormatter<'_> {
     fn format(self) -> Option<Vec<Line<'static>>> {
         // Keep the word "more" if possible, because without it the count in `+1⟨2,A⟩` looks like a
         // multiplier. Drop the word only when no entry fits with it.
-        self.lines().or_else(|| Self { says_more: false, ..self }.lines())
+        self.lines().or_else(|| Self { mark: self.styled.short_omission_mark, ..self }.lines())
     }
 
     fn lines(self) -> Option<Vec<Line<'static>>> {
-        let values = &self.styled.field.values;
         let ListLayout { shown, spacing, line_breaks } = self.choose_entries()?;
         let mut lines = Vec::new();
         let mut line = Line::from(self.opening(&shown, spacing));
@@ -216,7 +252,7 @@ impl ListFormatter<'_> {
             } else if index > shown.start {
                 line.push_span(spacing.gap());
             }
-            let (entry, _) = &values[index];
+            let (entry, _) = self.styled.field.entry(index)?;
             line.extend(self.styled.highlight(index, &spacing.apply(entry)));
             line.push_span(self.punctuation_after(index, &shown));
         }
@@ -227,16 +263,13 @@ impl ListFormatter<'_> {
     /// Formats a list when not even one entry fits between the brackets. Writes one entry without
     /// the brackets, truncated if necessary: `⟨2.1,1,banan…⟩`.
     fn single_entry_line(self) -> Line<'static> {
-        let VisibleField { values, omitted, .. } = self.styled.field;
-        let Some(last) = values.len().checked_sub(1) else {
+        let (field, mark) = (self.styled.field, self.styled.short_omission_mark);
+        let others = field.entry_count().saturating_sub(1);
+        let index = self.styled.wanted_entries().next_back().unwrap_or(others);
+        let Some((entry, _)) = field.entry(index) else {
             return Line::from(format!("{}[]", self.label));
         };
-        let index = self.styled.emphasized_value.map_or(last, |(index, _)| index);
-        let opening = match omitted + last {
-            0 => String::new(),
-            count => format!("+{count}{}", self.gap_after_count()),
-        };
-        let (entry, _) = &values[index];
+        let opening = Self { mark, ..self }.mark_before_entries(others);
         let mut text = format!("{opening}{}", Spacing::None.apply(entry));
         if display_width(&text) > self.width {
             let closing = if text.ends_with('⟩') { "⟩" } else { "" };
@@ -246,26 +279,26 @@ impl ListFormatter<'_> {
     }
 
     fn choose_entries(self) -> Option<ListLayout> {
-        let values = &self.styled.field.values;
-        let count = values.len();
-        let tails = (0..count).rev().map(|start| start..count);
-        let newest = self.longest_fitting(tails)?;
-        match self.styled.emphasized_value {
-            Some((changed, _)) if changed < newest.shown.start => {
-                self.longest_fitting((changed + 1..=count).map(|end| changed..end))
+        let (first, count) = (self.styled.field.omitted, self.styled.field.entry_count());
+        // Try the whole list separately. It needs no `+1 more`, so it may fit even if a part of it
+        // doesn't.
+        let tails = (first..count).rev().map(|start| start..count);
+        let newest = self.lay_out(first..count).or_else(|| self.longest_fitting(tails))?;
+        // Show as many of the wanted entries as fit, but always the last one.
+        let wanted = self.styled.wanted_entries();
+        for start in wanted.start..wanted.end.min(newest.shown.start) {
+            if let Some(layout) = self.longest_fitting((wanted.end..=count).map(|end| start..end)) {
+                return Some(layout);
             }
-            _ => Some(newest),
         }
+        (wanted.is_empty() || wanted.end > newest.shown.start).then_some(newest)
     }
 
     /// Lays out the longest of `ranges` that fits. The ranges must be ordered from shortest to
     /// longest.
     fn longest_fitting(self, ranges: impl Iterator<Item = Range<usize>>) -> Option<ListLayout> {
-        // Try the whole list separately. It needs no `+1 more`, so it may fit even if a part of it
-        // doesn't.
-        let whole = self.lay_out(0..self.styled.field.values.len());
         let fitting = ranges.take_while(|shown| self.wrap(shown.clone(), Spacing::None).is_some());
-        whole.or_else(|| self.lay_out(fitting.last()?))
+        self.lay_out(fitting.last()?)
     }
 
     /// Lays out the `shown` entries with wide spacing, or narrow if that saves a line. If neither
@@ -285,7 +318,7 @@ impl ListFormatter<'_> {
         }
         let mut line_breaks = Vec::new();
         for index in shown.clone() {
-            let (entry, _) = &self.styled.field.values[index];
+            let (entry, _) = self.styled.field.entry(index)?;
             let entry = spacing.apply(entry);
             let punctuation = self.punctuation_after(index, &shown);
             let width = display_width(&entry).saturating_add(display_width(&punctuation));
@@ -304,26 +337,31 @@ impl ListFormatter<'_> {
 
     fn opening(self, shown: &Range<usize>, spacing: Spacing) -> String {
         let label = self.label;
-        match (self.styled.field.omitted + shown.start, spacing) {
-            (0, _) => format!("{label}["),
-            (count, Spacing::Wide | Spacing::Narrow) => format!("{label}[+{count} more, "),
-            (count, Spacing::None) if self.says_more => format!("{label}[+{count} more,"),
-            (count, Spacing::None) => format!("{label}[+{count}{}", self.gap_after_count()),
+        match (shown.start, spacing) {
+            (count @ 1.., Spacing::Wide | Spacing::Narrow) => format!("{label}[+{count} more, "),
+            (count, _) => format!("{label}[{}", self.mark_before_entries(count)),
         }
     }
 
-    /// Returns the separator between a count such as `+1` and the next entry. It is a space, unless
-    /// the entry starts with a bracket.
-    fn gap_after_count(self) -> &'static str {
-        if self.styled.single_value().starts_with('⟨') { "" } else { " " }
+    /// Returns what stands for `count` entries at the front of a list without spaces.
+    fn mark_before_entries(self, count: usize) -> String {
+        // A bracket sets the next entry apart, so only a bare name needs a space.
+        let gap = if self.styled.single_value().starts_with('⟨') { "" } else { " " };
+        match self.mark {
+            _ if count == 0 => String::new(),
+            OmissionMark::Words => format!("+{count} more,"),
+            OmissionMark::Count => format!("+{count}{gap}"),
+            OmissionMark::Ellipsis => format!("…{gap}"),
+        }
     }
 
     fn punctuation_after(self, index: usize, shown: &Range<usize>) -> Cow<'static, str> {
-        match self.styled.field.values.len() - shown.end {
+        match (self.styled.field.entry_count() - shown.end, self.mark) {
             _ if index + 1 < shown.end => ",".into(),
-            0 => "]".into(),
-            count if self.says_more => format!(",+{count} more]").into(),
-            count => format!("+{count}]").into(),
+            (0, _) => "]".into(),
+            (count, OmissionMark::Words) => format!(",+{count} more]").into(),
+            (count, OmissionMark::Count) => format!("+{count}]").into(),
+            (_, OmissionMark::Ellipsis) => "…]".into(),
         }
     }
 }
