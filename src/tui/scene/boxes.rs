@@ -82,7 +82,13 @@ fn process_box(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) ->
                 node.ballot_that_colors_title = Some(leader.ballot_num);
             }
             let marked_step = step.filter(|_| story.marks_rejections_and_quorums);
-            node.tally = Tally::new(view, run.state(), marked_step, leader);
+            // A preempted leader's commanders keep running, but a tally such as "2 to go" would
+            // look like an error. Its status, "preempted by 0.1", says more.
+            node.tally = if story.mode.is_free_play() && node.badge == Some(NodeBadge::Preempted) {
+                marked_step.and_then(|step| Tally::after_reply(view, step, leader))
+            } else {
+                Tally::new(view, run.state(), marked_step, leader)
+            };
             node.election_countdown = election_countdown(input, id);
         }
         ProcessId::Acceptor(id) => {

@@ -111,7 +111,7 @@ impl Tally {
     ///
     /// The update follows what the handler recorded, not what the message says. A bug may make the
     /// handler count a rejection, or credit the reply to another acceptor.
-    fn after_reply(view: &ViewOptions, step: &Step, leader: &Leader) -> Option<Self> {
+    pub(super) fn after_reply(view: &ViewOptions, step: &Step, leader: &Leader) -> Option<Self> {
         let envelope = step.action.envelope().filter(|envelope| envelope.to == leader.id.into())?;
         let (request, waitfor) = step.handler_branches().find_map(reply_outcome)?;
         // Show no tally for the election of an earlier ballot, because the leader ignores its
