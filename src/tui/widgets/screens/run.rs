@@ -501,6 +501,8 @@ fn draw_above_panel(
     let [above, below] = Layout::vertical([Length(rows), Fill(1)]).areas(area);
     if !has_boxes && matches!(scene.main_content, MainContent::Cluster) {
         cluster::draw_tables(picture, above, buf, clicks);
+    } else if scene.text_placement.is_none() {
+        main_content::draw_with_grids(scene, above, buf, clicks);
     } else {
         main_content::draw_without_code_or_log(scene, above, buf, clicks);
     }
