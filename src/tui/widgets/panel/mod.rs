@@ -18,6 +18,7 @@ pub(super) mod state_tab;
 
 use std::ops::RangeInclusive;
 
+use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Flex, Layout, Margin, Rect, Size};
 use ratatui::text::{Line, Span, Text};
@@ -246,14 +247,17 @@ fn draw_with_overflow_count(lines: &[Line<'_>], area: Rect, buf: &mut Buffer) {
     draw_lines(lines, area, buf);
 }
 
-/// Returns the log grid, then the vote grids of the newest slots.
+/// Returns the log grid, then the vote grids of the newest slots. In free play, the vote grid of
+/// the last step's slot comes first, even if that slot has no votes.
 fn log_tab_lines(run_view: &RunView<'_>, width: u16) -> Vec<Line<'static>> {
     let size = Size::new(width, u16::MAX);
     let mut lines = log_grid(run_view, size).lines;
+    let current = run_view.current_slot.filter(|_| run_view.spoiler.is_none());
     let last = run_view.run.history().last_used_slot().map_or(0, |Slot(number)| number);
-    for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
-        if let Some(votes) = &run_view.vote_grid(Slot(slot))
-            && !votes.rows.is_empty()
+    let newest = (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev().map(Slot);
+    for slot in chain(current, newest).unique() {
+        if let Some(votes) = &run_view.vote_grid(slot)
+            && (Some(slot) == current || !votes.rows.is_empty())
         {
             lines.extend(votes.lines(size));
         }
