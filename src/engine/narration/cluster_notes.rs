@@ -141,7 +141,14 @@ pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
 }
 
 /// If `step` starts phase 2 for slots that are already chosen, explains why the leader does that.
-pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
+///
+/// If the note `follows_other_slots` in the same line, it names the slots of the chosen commands.
+/// They would otherwise seem to belong to those other slots.
+pub(crate) fn reproposal_note(
+    view: &ViewOptions,
+    step: &Step,
+    follows_other_slots: bool,
+) -> Option<String> {
     // Once a bug has had an effect, the leader may be proposing the chosen command only by luck.
     if step.after.monitor.has_deviated_from_correct_paxos() {
         return None;
@@ -159,8 +166,8 @@ pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String>
     let first = group.first()?;
     let leader = first.ballot.leader;
     let verb_and_pronoun = |count| if count == 1 { ("is", "it") } else { ("are", "them") };
+    let mut slots = slot_list(group.iter().map(|pvalue| pvalue.slot));
     if is_known_to_a_replica(first) {
-        let mut slots = slot_list(group.iter().map(|pvalue| pvalue.slot));
         slots[..1].make_ascii_uppercase();
         let (verb, pronoun) = verb_and_pronoun(group.len());
         return Some(format!(
@@ -169,7 +176,10 @@ pub(crate) fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String>
     }
     let commands = group.iter().map(|pvalue| pvalue.command).unique().collect_vec();
     let (verb, pronoun) = verb_and_pronoun(commands.len());
-    let chosen = format!("{} {verb} chosen", view.command_list(commands.into_iter()));
+    let mut chosen = format!("{} {verb} chosen", view.command_list(commands.into_iter()));
+    if follows_other_slots {
+        chosen += &format!(" for {slots}");
+    }
     Some(first_fitting_narration(["knows that yet", "knows yet"].map(|knows| {
         format!("{chosen}, but no replica {knows}. {leader} proposes {pronoun} again.")
     })))

@@ -476,7 +476,9 @@ fn note_on_last_step(input: &SceneInput<'_>) -> Option<String> {
     }
     let steps = input.run.get_or_replay().past_steps_newest_first().map(|(_, step)| step);
     let view = &input.view.with_colored_command_names();
-    let notes = [takeover_note(view, step), loss_note(steps), reproposal_note(view, step)];
+    let takeover = takeover_note(view, step);
+    let reproposal = reproposal_note(view, step, takeover.is_some());
+    let notes = [takeover, loss_note(steps), reproposal];
     notes.into_iter().flatten().reduce(|text, next| format!("{text} {next}"))
 }
 
