@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paxoscope::engine::narration::{Milestone, ViewOptions, narrate_step};
-use paxoscope::engine::protocol::{Bug, CommanderBranch, HandlerBranch, Message};
+use paxoscope::engine::narration::{ViewOptions, narrate_step};
+use paxoscope::engine::protocol::{Bug, CommanderBranch, HandlerBranch};
 use paxoscope::engine::sim::Action;
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::syntax::format_action;
@@ -29,8 +29,8 @@ fn pending_command_count(tui: &Tui) -> usize {
 }
 
 /// Presses Space, or else submits a command or injects a fault. Submits only while fewer than
-/// `max_commands` are waiting for their responses.
-fn make_random_move(tui: &mut Tui, rng: &mut Rng, max_commands: usize) {
+/// four commands are waiting for their responses.
+fn make_random_move(tui: &mut Tui, rng: &mut Rng) {
     let node = *rng.pick(&["L 0", "L 1", "A 0", "A 2", "R 0", "R 1"]).unwrap();
     let messages = tui.world().deliverable_messages().cloned().collect_vec();
     let is_any_down = tui.world().cluster().processes().any(|id| !tui.world().is_up(id));
@@ -38,7 +38,7 @@ fn make_random_move(tui: &mut Tui, rng: &mut Rng, max_commands: usize) {
         Some(format_action(&action(rng.pick(&messages)?.clone()), tui.world()))
     };
     let (keys, line) = match rng.next_below(40) {
-        0..6 if pending_command_count(tui) < max_commands => ("s enter".to_owned(), None),
+        0..6 if pending_command_count(tui) < 4 => ("s enter".to_owned(), None),
         6 => ("p enter".to_owned(), None),
         7 if !is_any_down => (format!("c {node}"), None),
         8 if is_any_down => ("r enter".to_owned(), None),
@@ -142,7 +142,7 @@ fn both_grids_show_a_slot_that_the_last_step_names() {
         };
         tui.size = *rng.pick(&[(80, 24), (100, 30), (120, 35)]).unwrap();
         for _ in 0..200 {
-            make_random_move(&mut tui, &mut rng, 4);
+            make_random_move(&mut tui, &mut rng);
             checked_screens += usize::from(assert_grids_follow_sentence(&tui, seed));
         }
     }
@@ -155,7 +155,7 @@ fn leader_cites_its_majority_exactly_if_that_has_ended_the_commander() {
     for seed in seeds(scaled_case_count(100)) {
         let (mut tui, mut rng) = (Tui::of(Session::default_sandbox()), Rng::new(seed));
         for _ in 0..250 {
-            make_random_move(&mut tui, &mut rng, 4);
+            make_random_move(&mut tui, &mut rng);
         }
         let (mut with_majority, mut known_slots) = (BTreeSet::new(), BTreeSet::new());
         for step in (1..=tui.step_number()).map(|number| tui.run_tree().step_at(number).unwrap()) {
@@ -181,32 +181,9 @@ fn leader_cites_its_majority_exactly_if_that_has_ended_the_commander() {
 }
 
 #[test]
-fn one_command_at_a_time_has_no_stop_for_a_pipeline_or_a_gap() {
-    for seed in seeds(scaled_case_count(100)) {
-        let (mut tui, mut rng) = (Tui::of(Session::default_sandbox()), Rng::new(seed));
-        // If one client's command is stuck, Space may submit a second command.
-        for _ in 0..250 {
-            if pending_command_count(&tui) <= 1 {
-                make_random_move(&mut tui, &mut rng, 1);
-            }
-        }
-        while tui.press("<").step_number() > 0 {
-            let step = tui.run_tree().last_step().unwrap();
-            let Action::Deliver(envelope) = &step.action else { continue };
-            let [before, after] = [&step.before, &step.after].map(|state| state.world.replicas());
-            let has_log_grown = matches!(envelope.message, Message::Decision { .. })
-                && before
-                    .iter()
-                    .zip(after)
-                    .any(|(old, new)| old.state.slot_out < new.state.slot_out);
-            let is_expected = has_log_grown || Milestone::of(step).is_some();
-            assert!(
-                is_expected || tui.run_tree().caption().is_some(),
-                "seed {seed}\n{}",
-                tui.text()
-            );
-        }
-    }
+fn milestone_key_stops_at_a_gap_without_any_client() {
+    let mut tui = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 A; propose L0 3 C");
+    tui.press_until(">", 6, |tui| tui.text().contains("but must perform slot 2 first"));
 }
 
 #[test]

@@ -2,14 +2,13 @@
 
 use crate::engine::narration::Milestone;
 use crate::engine::protocol::{LeaderId, Message, PValue, ProcessId, Replica};
-use crate::engine::sim::{Action, ActionClass, Envelope, State, Step, World};
+use crate::engine::sim::{Action, ActionClass, Envelope, State, Step};
 use crate::engine::timeline::RunTree;
 
 /// Returns `true` if `>` and `<` stop here: at a milestone, a caption, a fault or a repair.
 ///
-/// In untimed mode, they also stop when a decision has reached the logs. With several commands in
-/// flight, they stop at a full pipeline and at a new gap too. In timed mode, those three things
-/// happen all the time.
+/// In untimed mode, they also stop when a decision has reached the logs, at a full pipeline and at
+/// a new gap. In timed mode, those three things happen all the time.
 pub(super) fn is_at_stop(run: &RunTree) -> bool {
     let is_milestone = match run.last_step().and_then(Milestone::of) {
         // In timed mode, timers retransmit all the time, so stopping there would be noise.
@@ -24,7 +23,7 @@ pub(super) fn is_at_stop(run: &RunTree) -> bool {
         return false;
     };
     let mut leaders = run.world().cluster().leaders();
-    fills_logs(step) || opens_gap(run, step) || leaders.any(|id| has_just_filled_pipeline(run, id))
+    fills_logs(step) || opens_gap(step) || leaders.any(|id| has_just_filled_pipeline(run, id))
 }
 
 /// Returns `true` if `step` makes a replica's log grow, and no new decision can then be delivered
@@ -43,12 +42,9 @@ fn fills_logs(step: &Step) -> bool {
     has_log_grown && !world.deliverable_messages().any(is_new_decision)
 }
 
-/// Returns `true` if `step`, the last step of `run`, makes a replica the first to wait behind a
-/// gap: it has learned a decision, but lacks the decision of an earlier slot.
-///
-/// The gap counts only if several commands have been in flight since the later slot came into use.
-/// With one command at a time, the replica is merely catching up.
-fn opens_gap(run: &RunTree, step: &Step) -> bool {
+/// Returns `true` if `step` makes a replica the first to wait behind a gap: it has learned a
+/// decision, but lacks the decision of an earlier slot.
+fn opens_gap(step: &Step) -> bool {
     let Action::Deliver(Envelope {
         to: ProcessId::Replica(id),
         message: Message::Decision { slot, .. },
@@ -61,11 +57,7 @@ fn opens_gap(run: &RunTree, step: &Step) -> bool {
     let is_waiting = |replica: &Replica| {
         replica.slot_out == missing && replica.decisions.keys().next_back() > Some(&missing)
     };
-    let is_new_gap =
-        missing < slot && !step.before.world.replicas().iter().any(|node| is_waiting(&node.state));
-    let mut since_slot_is_used =
-        states_newest_first(run).take_while(|state| state.history().last_used_slot() >= Some(slot));
-    is_new_gap && since_slot_is_used.any(|state| has_several_commands_in_flight(&state.world))
+    missing < slot && !step.before.world.replicas().iter().any(|node| is_waiting(&node.state))
 }
 
 /// Returns `true` if `leader` has several slots in phase 2, and no proposal for a further slot is
@@ -93,12 +85,7 @@ fn is_pipelining(state: &State, leader: LeaderId) -> bool {
         let mut chosen = state.history().chosen_commands_in_slot(pvalue.slot);
         pvalue.ballot == leader.ballot_num && chosen.next().is_none()
     });
-    leader.active && has_several_commands_in_flight(world) && open.nth(1).is_some()
-}
-
-/// Returns `true` if the clients are waiting for the responses to more than one command.
-fn has_several_commands_in_flight(world: &World) -> bool {
-    world.clients().iter().map(|client| client.state.pending.len()).sum::<usize>() > 1
+    leader.active && open.nth(1).is_some()
 }
 
 fn states_newest_first(run: &RunTree) -> impl Iterator<Item = &State> {
