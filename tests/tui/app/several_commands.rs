@@ -265,10 +265,24 @@ fn jump_list(tui: &Tui) -> &Picker {
 fn jump_list_has_the_takeover_and_opens_on_the_latest_event() {
     let selected = |tui: &Tui| jump_list(tui).selected_entry().unwrap().label.clone();
     let mut tui = new_sandbox_after("> p enter > > > c A 2 r enter j");
-    tui.shows("L1 wins with ballot 0.1").shows("L0 is preempted in ballot 0.0");
+    tui.shows("L1 wins with ballot 0.1").shows("L0 is preempted by ballot 0.1");
     assert_eq!(selected(&tui), "A2 restarts");
     tui.pick("L1 wins").shows("L1 is now active").press("right j");
     assert_eq!(selected(&tui), "L1 wins with ballot 0.1");
+}
+
+#[test]
+fn jump_list_prefers_this_run_to_a_saved_run_with_the_same_words() {
+    for typed in ["L0 is preempted by ballot 0.1", "L0 is preempted by", "Sandbox preempted by"] {
+        let mut tui = new_sandbox_after("> p L 0 > > > z");
+        tui.press(THREE_COMMANDS).press("> > p enter").repeat(">", 7);
+        let file = tui.file();
+        tui.press("j").paste(typed);
+        let entries = jump_list(&tui).visible_entries();
+        assert!(entries.iter().any(|entry| entry.group == "Other runs"), "{}", tui.text());
+        tui.press("enter").shows("L0 is preempted by ballot 0.1");
+        assert_eq!(tui.file(), file, "{typed}");
+    }
 }
 
 #[test]

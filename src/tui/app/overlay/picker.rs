@@ -64,7 +64,8 @@ pub struct PickerEntry {
     phrasings: Vec<String>,
     /// The terms that the entry defines.
     defined_terms: Vec<String>,
-    /// Whether the filter ranks the entry below others that match about as well.
+    /// Whether the filter ranks the entry below the other matches. For a question, that applies
+    /// only to the entries that match about as well.
     is_ranked_lower: bool,
     /// Whether the entry is listed only when it matches the filter.
     is_search_only: bool,
@@ -451,11 +452,12 @@ impl Picker {
     }
 
     /// Returns the indices of the entries to list for `text`: first the direct matches, and then
-    /// the others by relevance.
+    /// the others by relevance. Entries that are ranked lower come after all the rest.
     fn matching_entries(&self, text: &str) -> Vec<usize> {
         let matches = rank(&self.documents, &Query::for_filter(text));
         let ranked = matches.iter().map(|found| found.index);
-        chain(self.direct_matches(&matches, text), ranked).unique().collect()
+        let listed = chain(self.direct_matches(&matches, text), ranked).unique();
+        listed.sorted_by_key(|&index| self.entries[index].is_ranked_lower).collect()
     }
 
     /// Returns the indices of the entries to list for `question`, in this order:

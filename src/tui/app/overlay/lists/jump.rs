@@ -4,7 +4,7 @@
 use itertools::chain;
 
 use super::saved_run_entry;
-use crate::engine::narration::{Milestone, ViewOptions, summarize_step};
+use crate::engine::narration::{ViewOptions, summarize_step};
 use crate::engine::timeline::{JumpTarget, JumpTargetKind, RunTree};
 use crate::engine::wording::format_count;
 use crate::lesson::LessonFrame;
@@ -34,7 +34,8 @@ pub(crate) fn jump_picker(session: &Session, workspace: &Workspace) -> Picker {
     entries.extend(branch_entries(play.view(), play.run()));
     if !session.is_experiment() {
         let others = other_runs(session, workspace.library()).take(MAX_OTHER_RUNS);
-        entries.extend(others.map(|run| saved_run_entry(run, workspace).with_group("Other runs")));
+        let entry = |run| saved_run_entry(run, workspace).with_group("Other runs").ranked_lower();
+        entries.extend(others.map(entry));
     }
     Picker::new("Jump to a step number or event", entries)
         .with_entry_from_typed_text(entry_for_step_number)
@@ -101,7 +102,7 @@ fn event_entries(play: &FreePlay) -> (Vec<PickerEntry>, usize) {
             .with_status(format!("step {step}"))
     };
     let events = targets.iter().map(|target| {
-        let event = entry(target.step, describe_target(play.view(), target));
+        let event = entry(target.step, describe_target(play, target));
         if is_listed(target) { event } else { event.search_only() }
     });
     let row = targets.iter().filter(|target| target.step <= now && is_listed(target)).count();
@@ -129,11 +130,16 @@ fn branch_entries(view: &ViewOptions, run: &RunTree) -> impl Iterator<Item = Pic
     })
 }
 
-fn describe_target(view: &ViewOptions, target: &JumpTarget) -> String {
+fn describe_target(play: &FreePlay, target: &JumpTarget) -> String {
+    let view = play.view();
     match &target.kind {
         JumpTargetKind::Election(ballot) => format!("Election for {ballot}"),
         JumpTargetKind::Win(ballot) => format!("{} wins with ballot {ballot}", ballot.leader),
-        JumpTargetKind::Preemption(ballot) => Milestone::Preempted(*ballot).describe(view),
+        // The screen names the rival's ballot, which only the step knows.
+        JumpTargetKind::Preemption(_) => {
+            let step = play.run().step_at(target.step);
+            step.map(|step| summarize_step(view, step)).unwrap_or_default()
+        }
         JumpTargetKind::Chosen(vote) => {
             let command = view.command_name(vote.command);
             format!("Slot {}: {command} is chosen", vote.slot)
