@@ -32,6 +32,9 @@ pub struct SceneInput<'a> {
     /// Whether to leave out the notes below the cluster, because they would distract from the run's
     /// captions.
     pub hides_notes: bool,
+    /// Whether to leave out the verdict "may stall", because it would distract from the violation of
+    /// safety that the run demonstrates.
+    pub hides_risk_of_stall: bool,
     /// Whether the user has turned on the preview of the outcome of `next_action`.
     pub shows_outcome: bool,
     /// What the user is picking, with the arrow keys or in a prompt.
@@ -89,6 +92,7 @@ impl<'a> SceneInput<'a> {
             next_action: None,
             has_started_branch: false,
             hides_notes: false,
+            hides_risk_of_stall: false,
             shows_outcome: false,
             selection: None,
             is_choosing_messages: false,

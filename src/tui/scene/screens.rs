@@ -143,6 +143,9 @@ impl<'a> Scene<'a> {
         let run_view = RunView::new(input);
         let progress =
             disclosure.shows_progress.then(|| ProgressVerdict::of(run.state(), run.clock()));
+        let progress = progress.filter(|verdict| {
+            !(input.hides_risk_of_stall && matches!(verdict, ProgressVerdict::AtRisk(_)))
+        });
         let slot = current_slot(input);
         let scene = Self::new(input, run_view, Story { slot, ..Story::of(input) });
         let votes = vote_grid(input, slot);

@@ -87,6 +87,7 @@ impl FreePlay {
             next_action: self.next_action(),
             has_started_branch: self.stepper.has_started_branch(),
             hides_notes: self.is_showing_found_counterexample(),
+            hides_risk_of_stall: self.origin().is_counterexample_to_safety(),
             ..SceneInput::new(self.run(), self.view())
         }
     }

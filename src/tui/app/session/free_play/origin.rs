@@ -86,6 +86,16 @@ impl Origin {
         }
     }
 
+    /// Returns `true` if the run was opened to show how a broken rule violates an invariant.
+    pub(super) fn is_counterexample_to_safety(&self) -> bool {
+        match self {
+            Self::Prepared { unsafe_setting: Some(setting), .. } => setting.violates_safety(),
+            Self::Sandbox { .. } | Self::Page { .. } | Self::Prepared { .. } => {
+                self.finding() == Some(&Finding::Counterexample)
+            }
+        }
+    }
+
     pub(super) const fn keeps_page_layout(&self) -> bool {
         match *self {
             Self::Page { keeps_page_layout, .. } => keeps_page_layout,

@@ -18,6 +18,14 @@ impl UnsafeSetting {
         }
     }
 
+    /// Returns `false` for a bug that only blocks progress.
+    pub(super) fn violates_safety(self) -> bool {
+        match self {
+            Self::Bug(bug) => !bug.violated_invariants().is_empty(),
+            Self::UnsafeQuorums => true,
+        }
+    }
+
     /// Returns the text of the scenario file.
     pub(super) const fn counterexample(self) -> &'static str {
         match self {
