@@ -19,6 +19,10 @@ use crate::engine::sim::{Envelope, Step};
 use crate::engine::timeline::{Bundle, RunTree, anchor_in_flight};
 use crate::lesson::ShownRun;
 
+/// A page or a figure gives each message of a [`Bundle`] its own label only up to this many
+/// messages. More would be unreadable, and would take very long to lay out.
+const MAX_LABELS_PER_BUNDLE: usize = 20;
+
 /// Returns the messages to draw. `story` determines which of them are emphasized.
 pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
     let run = match input.run {
@@ -26,10 +30,8 @@ pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Ve
         // Draw no messages below a plot, because there are too many to follow.
         ShownRun::Plotted(_) => return Vec::new(),
     };
-    let mut messages = list_messages(run, input, story);
-    if story.merges_labels_across_slots {
-        messages = merge_labels_across_slots(messages, run);
-    }
+    let max_labels = if story.merges_labels_across_slots { 1 } else { MAX_LABELS_PER_BUNDLE };
+    let mut messages = merge_labels_across_slots(list_messages(run, input, story), run, max_labels);
     let highlight = story.highlight(run);
     for message in messages.iter_mut().filter(|message| message.has_own_label()) {
         message.prominence = prominence(message, input, story, highlight);
@@ -109,13 +111,19 @@ fn list_messages<'a>(
         .collect()
 }
 
-/// Gives each [`Bundle`] a shared label, such as `p2a(0.1) slots 1–3`. A bundle's messages differ
-/// only in slot and command, and are merged into the label of the oldest one.
+/// Gives a shared label, such as `p2a(0.1) slots 1–3`, to each [`Bundle`] that has more than
+/// `max_labels` messages. A bundle's messages differ only in slot and command, and are merged into
+/// the label of the oldest one.
 fn merge_labels_across_slots<'a>(
     messages: Vec<MessageView<'a>>,
     run: &RunTree,
+    max_labels: usize,
 ) -> Vec<MessageView<'a>> {
     let step = run.last_step();
+    let mut sizes = FxHashMap::<_, usize>::default();
+    for bundle in messages.iter().filter_map(|message| Bundle::of(message.envelope)) {
+        *sizes.entry(bundle).or_default() += 1;
+    }
     let mut merged: Vec<MessageView<'a>> = Vec::new();
     let (mut label_indices, mut seen_slots) = (FxHashMap::default(), FxHashSet::default());
     for mut message in messages {
@@ -123,6 +131,7 @@ fn merge_labels_across_slots<'a>(
         // Don't merge a duplicated message, or a second message for the same slot. A shared label
         // lists only slots, so it can show neither "×2" nor two commands for one slot.
         if let Some(bundle) = Bundle::of(message.envelope)
+            && sizes[&bundle] > max_labels
             && message.copies <= 1
             && !step.is_some_and(|step| {
                 message.is_just_sent && overrides_proposal(step, message.envelope)

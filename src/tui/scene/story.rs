@@ -50,7 +50,7 @@ pub(super) struct Story<'a> {
     pub(super) marks_rejections_and_quorums: bool,
     /// Whether to mark a leader that has been replaced but doesn't know it yet.
     pub(super) marks_outdated_leaders: bool,
-    /// Whether messages that differ only in slot and command share a label.
+    /// Whether messages that differ only in slot and command share a label, however few they are.
     pub(super) merges_labels_across_slots: bool,
     /// Whether the messages keep their rows from step to step. Otherwise they are stacked by age.
     pub(super) keeps_label_rows: bool,
