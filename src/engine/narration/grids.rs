@@ -200,13 +200,9 @@ impl LogGrid {
     }
 
     /// Returns a grid of `columns` slots that follows the last slot in use, but never scrolls past
-    /// the lowest slot that a running replica has yet to perform.
-    pub fn following_log_end(state: &State, columns: usize) -> Self {
-        Self::including(state, None, columns)
-    }
-
-    /// Like [`Self::following_log_end`], but scrolls just far enough to include `slot`.
-    pub(crate) fn including(state: &State, slot: Option<Slot>, columns: usize) -> Self {
+    /// the lowest slot that a running replica has yet to perform. If a `slot` is given, the grid
+    /// then scrolls just far enough to include it.
+    pub fn including(state: &State, slot: Option<Slot>, columns: usize) -> Self {
         let first_slot = state.world.context().options.first_slot;
         let replicas = state.world.replicas();
         let next_proposal_slots = replicas.iter().map(|replica| replica.state.slot_in);

@@ -134,9 +134,9 @@ fn log_grid_scrolls_with_the_slowest_running_replica() {
         decide(&mut run, arguments);
         run.play("deliver L0>R0");
     }
-    assert_eq!(LogGrid::following_log_end(&run.state, 1).slots, [Slot(1)]);
+    assert_eq!(LogGrid::including(&run.state, None, 1).slots, [Slot(1)]);
     run.play("crash R1");
-    assert_eq!(LogGrid::following_log_end(&run.state, 1).slots, [Slot(2)]);
+    assert_eq!(LogGrid::including(&run.state, None, 1).slots, [Slot(2)]);
 }
 
 #[test]
