@@ -207,14 +207,14 @@ fn captions_name_the_mistake_and_the_cause() {
         (33, "rejection_is_vote", "L0 counts A1's rejection as a vote", "decided without the votes of a majority"),
         (32, "no_tiebreak", "L1 uses ballot 0.0, which belongs to L0", "L0 and L1 proposed rival commands in ballot 0.0"),
         (32, "reuse_ballot", "L0 restarts, and no longer knows which ballots", "L0 proposed rival commands in ballot 0.0"),
-        (37, "overwrite_proposal", "L0 is asked to propose B for slot 1, and lets it replace A", "L0 proposed rival commands"),
+        (37, "overwrite_proposal", "L0 is asked to propose C for slot 1, and lets it replace A", "L0 proposed rival commands"),
         (38, "scout_quorum1", "L1 is elected without the promises of a majority", "L1 was elected without the promises of a majority"),
         (38, "amnesia", "A0 restarts without its promise and without its vote for A", "A0 forgot its vote for A"),
         (38, "promise_forgets", "A0 discards its vote for A", "A0 forgot its vote for A"),
         (38, "hide_accepted", "A0 doesn't tell L1 about its vote for A", "A0's promise to L1 left out its vote for A"),
         (20, "count_duplicates", "L0 counts A2's vote twice", "L0 decided without the votes of a majority"),
         (38, "ignore_pvalues", "L1 proposes B for slot 1, although the reported votes require A", "L1 ignored the vote for A that A1 reported"),
-        (36, "ignore_pvalues", "L1 ignores the reported vote for A", "L1 ignored the vote for A that A1 reported"),
+        (36, "ignore_pvalues", "L1 proposes B for slot 1, although the reported votes require A", "L1 ignored the vote for A that A1 reported"),
     ];
     for (number, bug, mistake, cause) in cases {
         let mut tui = slide(number, 1);
@@ -336,11 +336,26 @@ fn found_run_ends_with_different_logs_if_deliveries_are_enough() {
     tui.shows("[F] fix").press("F end").shows("The rule: a majority must accept in one ballot.");
 }
 
+/// Returns an experiment in which A is chosen, and L1 has no command of its own.
+fn chosen_without_rival() -> Tui {
+    let mut tui = slide(31, 1);
+    tui.apply("deliver L0>A0; deliver L0>A1");
+    tui
+}
+
 #[test]
 fn command_that_a_leader_is_handed_is_introduced() {
-    let mut tui = slide(36, 1);
+    let mut tui = chosen_without_rival();
     tui.press("f w A 0 B");
     assert!(captions_ahead(&tui).contains(&"Suppose that L1 wants B in slot 1.".to_owned()));
+}
+
+#[test]
+fn leader_without_a_command_is_blamed_for_ignoring_a_vote() {
+    let mut tui = chosen_without_rival();
+    let captions = captions_ahead(tui.apply("option bugs +ignore_pvalues").press("B"));
+    let mistake = "The bug: L1 ignores the reported vote for A";
+    assert!(captions.iter().any(|caption| caption.starts_with(mistake)), "{captions:?}");
 }
 
 #[test]
@@ -407,7 +422,7 @@ fn bug_that_was_turned_off_before_it_had_an_effect_does_not_prevent_the_search()
 
 #[test]
 fn leader_is_not_handed_a_command_that_no_replica_could_send() {
-    let mut tui = slide(36, 1);
+    let mut tui = chosen_without_rival();
     tui.apply("crash R0; crash R1; crash R2; wipe A0").press("B").shows(STORED_NOTICE);
 }
 

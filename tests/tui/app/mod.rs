@@ -38,3 +38,4 @@ mod textbook_notation;
 pub(super) mod timed_mode;
 mod versions_after_edits;
 mod what_if;
+mod what_ifs_in_class;
