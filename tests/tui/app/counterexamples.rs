@@ -5,7 +5,9 @@
 //! bug. These tests cover the stored counterexamples. `found_counterexamples.rs` covers those that
 //! continue the user's run.
 
+use itertools::iproduct;
 use paxoscope::engine::protocol::{Bug, BugGroup, Invariant, Slot};
+use paxoscope::engine::sim::ProgressVerdict;
 use paxoscope::engine::syntax::Scenario;
 
 use crate::common::screen::{Tui, lesson};
@@ -278,4 +280,19 @@ fn comparison_with_correct_paxos_is_whole_or_absent() {
     tui.press("B end left left left");
     tui.resize(100, 24).shows("and performs A.").does_not_show("In correct Paxos");
     tui.resize(200, 50).shows("In correct Paxos: R1 performs A. Since B lost slot 1");
+}
+
+#[test]
+fn counterexample_never_says_may_stall_unless_its_bug_only_blocks_progress() {
+    for (&bug, is_on_slide) in iproduct!(Bug::ALL, [false, true]) {
+        let mut tui = if is_on_slide { slide(36, 1) } else { sandbox() };
+        tui.enter("!", bug.name()).press("B");
+        let is_at_risk =
+            |tui: &Tui| matches!(tui.scene().progress, Some(ProgressVerdict::AtRisk(_)));
+        let mut has_warning = is_at_risk(&tui);
+        while tui.run_tree().steps_ahead() > 0 {
+            has_warning |= is_at_risk(tui.press("page-down"));
+        }
+        assert_eq!(has_warning, bug.group() == BugGroup::Progress, "{bug}");
+    }
 }

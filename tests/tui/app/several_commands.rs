@@ -18,7 +18,7 @@ use crate::{assert_default_seeds_cover, scaled_case_count, seeds};
 /// Elects L0, and submits three commands.
 const THREE_COMMANDS: &str = "> s enter s enter s enter";
 
-fn new_sandbox_after(keys: &str) -> Tui {
+pub(super) fn new_sandbox_after(keys: &str) -> Tui {
     let mut tui = after_keys(Tui::of(Session::default_sandbox()), keys);
     tui.resize(100, 30);
     tui
@@ -30,7 +30,7 @@ fn pending_command_count(tui: &Tui) -> usize {
 
 /// Presses Space, or else submits a command or injects a fault. Submits only while fewer than
 /// four commands are waiting for their responses.
-fn make_random_move(tui: &mut Tui, rng: &mut Rng) {
+pub(super) fn make_random_move(tui: &mut Tui, rng: &mut Rng) {
     let node = *rng.pick(&["L 0", "L 1", "A 0", "A 2", "R 0", "R 1"]).unwrap();
     let messages = tui.world().deliverable_messages().cloned().collect_vec();
     let is_any_down = tui.world().cluster().processes().any(|id| !tui.world().is_up(id));
@@ -57,7 +57,7 @@ fn make_random_move(tui: &mut Tui, rng: &mut Rng) {
 
 /// Returns the slots that `sentence` names, either in words or in a pvalue or a message. A bound,
 /// as in "the slots below 3", names no slot.
-fn named_slots(sentence: &str) -> BTreeSet<u32> {
+pub(super) fn named_slots(sentence: &str) -> BTreeSet<u32> {
     let is_separator = |symbol| " ,:()[]⟨⟩".contains(symbol);
     let words = sentence.split(is_separator).filter(|word| !word.is_empty());
     let words = words.map(|word| word.trim_end_matches('.')).collect_vec();
@@ -94,7 +94,7 @@ fn slot_of_vote_grid(screen: &str) -> Option<u32> {
 }
 
 /// Returns the slots in the heading of the log grid, if that grid is drawn.
-fn slots_of_log_grid(screen: &str) -> Option<Vec<u32>> {
+pub(super) fn slots_of_log_grid(screen: &str) -> Option<Vec<u32>> {
     screen.lines().find_map(|line| {
         let (_, heading) = line.split_once("Log ")?;
         let cells = heading.split([' ', '─', '▸']).filter(|cell| !cell.is_empty());
@@ -240,13 +240,14 @@ fn note_on_repeated_proposals_names_all_of_them() {
     let mut tui = new_sandbox_after(THREE_COMMANDS);
     tui.press("> >").apply("drop L0>R0 decision; drop L0>R1 decision");
     tui.press(">").apply("drop L0>R0 decision; drop L0>R1 decision").press("c L 0");
-    tui.press_until(">", 4, |tui| tui.is_active(1)).shows("A and B are chosen, but no replica");
+    tui.press_until(">", 4, |tui| tui.is_active(1));
+    tui.shows("A and B are chosen for slots 1 and 2, but no replica");
 }
 
 #[test]
 fn long_note_continues_in_the_row_above_the_key_bar() {
     let mut tui = new_sandbox_after("> > > > > s enter s enter > > c L 0 > >");
-    tui.resize(120, 35).shows("C is chosen, but no replica knows").shows("it again.");
+    tui.resize(120, 35).shows("C is chosen for slot 3, but no replica knows").shows("it again.");
 }
 
 #[test]

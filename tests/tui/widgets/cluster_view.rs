@@ -368,7 +368,7 @@ fn narrow_table_shows_the_last_pvalue_beside_a_message() {
     let mut tui = Tui::sandbox(Cluster { standby: 3, ..cluster(9, 5, 5) });
     tui.apply("elect L0; propose L0 1 put k v; deliver all");
     tui.apply("propose L0 2 put k w; deliver L0>A8");
-    tui.shows("⟨0.0,1,A⟩]").shows("+1⟨0.0,2,B⟩");
+    tui.shows("⟨0.0,1,A⟩]").shows("[…⟨0.0,2,B⟩]");
     assert_eq!(tui.text().matches("⟨0.0,1,A⟩]").count(), 8, "{}", tui.text());
 }
 

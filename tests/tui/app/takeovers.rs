@@ -1,0 +1,241 @@
+//! The table of reports, which free play shows when a leader takes over several slots.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
+use paxoscope::engine::narration::{ViewOptions, narrate_step};
+use paxoscope::engine::protocol::{AcceptorId, Bug, LeaderId, Message, PValue, ProcessId};
+use paxoscope::engine::sim::Action;
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::tui::widgets::buffer_to_string;
+use paxoscope::tui::widgets::screens::phone;
+use ratatui::style::Modifier;
+
+use super::several_commands::{make_random_move, new_sandbox_after, slots_of_log_grid};
+use crate::common::screen::Tui;
+use crate::tui::fixtures::{cluster, sandbox_after, slide};
+use crate::{assert_default_seeds_cover, scaled_case_count, seeds};
+
+const HEADING: &str = "Reported in phase 1";
+
+/// The commands in the table, by the label of their row and then by slot.
+type Rows = BTreeMap<String, BTreeMap<u32, String>>;
+
+/// The table as it is drawn.
+struct DrawnTable {
+    slots: Vec<u32>,
+    /// Whether the table marks its left and its right side with `…`.
+    marks: [bool; 2],
+    rows: Rows,
+}
+
+impl DrawnTable {
+    fn find(screen: &str) -> Option<Self> {
+        let mut lines = screen.lines().skip_while(|line| !line.contains(HEADING));
+        let (left, heading) = lines.next()?.split_once(HEADING)?;
+        let width = HEADING.len() + heading.chars().take_while(|c| " ─".contains(*c)).count();
+        let cut = |line: &str| line.chars().skip(left.chars().count()).take(width).collect();
+        let mut lines = lines.map(cut);
+        let numbers: String = lines.next()?;
+        let slots = numbers.split([' ', '…']).filter_map(|word| word.parse().ok()).collect_vec();
+        let mut rows = Rows::new();
+        for line in lines.take_while_inclusive(|line| !line.starts_with("forced")) {
+            let mut words = line.split_whitespace().map(str::to_owned);
+            let label = words.next()?;
+            let cells = slots.iter().copied().zip(words).filter(|(_, word)| word != "·");
+            rows.insert(label, cells.collect());
+        }
+        let marks = [numbers.starts_with("slot  …"), numbers.trim_end().ends_with('…')];
+        Some(Self { slots, marks, rows })
+    }
+}
+
+/// If a leader has become active in the last step, returns that leader, and the votes in each
+/// promise that it has received for its ballot while it was waiting for promises.
+fn promises_of_winner(tui: &Tui) -> Option<(LeaderId, BTreeMap<AcceptorId, BTreeSet<PValue>>)> {
+    let last = tui.run_tree().last_step()?;
+    let ProcessId::Leader(id) = last.action.envelope()?.to else { return None };
+    let [before, after] =
+        [&last.before, &last.after].map(|state| &state.world.leader(id).unwrap().state);
+    if before.active || !after.active {
+        return None;
+    }
+    let mut promises = BTreeMap::<_, BTreeSet<_>>::new();
+    for step in (1..=tui.step_number()).map(|number| tui.run_tree().step_at(number).unwrap()) {
+        if let Action::Deliver(envelope) = &step.action
+            && let (ProcessId::Acceptor(from), Message::P1b { ballot_num, accepted, request, .. }) =
+                (envelope.from, &envelope.message)
+            && (*request, *ballot_num) == (after.ballot_num, Some(after.ballot_num))
+            && step.before.world.leader(id).unwrap().state.scouts.contains_key(request)
+        {
+            promises.entry(from).or_default().extend(accepted.iter());
+        }
+    }
+    Some((id, promises))
+}
+
+/// Returns the whole table that the last step should have, if any.
+fn expected_rows(tui: &Tui) -> Option<Rows> {
+    let (id, promises) = promises_of_winner(tui)?;
+    let reported: BTreeSet<_> = promises.values().flatten().map(|vote| vote.slot).collect();
+    let sentence = narrate_step(&ViewOptions::default(), tui.run_tree().last_step()?);
+    if reported.len() < 2
+        || sentence.contains("the highest")
+        || !tui.world().context().is_correct_paxos()
+    {
+        return None;
+    }
+    let mut rows = Rows::new();
+    for (acceptor, votes) in &promises {
+        // The votes of a slot are in ballot order, so the highest one replaces the others.
+        let cells = votes.iter().map(|vote| (vote.slot.0, vote.command.to_string()));
+        rows.insert(acceptor.to_string(), cells.collect());
+    }
+    let leader = &tui.world().leader(id).unwrap().state;
+    let forced = reported.iter().filter(|slot| **slot >= leader.gc_slot);
+    let cells = forced.map(|slot| (slot.0, leader.proposals[slot].to_string()));
+    rows.insert("forced".to_owned(), cells.collect());
+    Some(rows)
+}
+
+/// Asserts that `screen` shows the part of the `expected` table that is in its columns, and marks
+/// the sides on which the rest lies. Returns those columns.
+#[track_caller]
+fn assert_table(screen: &str, expected: &Rows) -> Vec<u32> {
+    let table = DrawnTable::find(screen).unwrap_or_else(|| panic!("no table:\n{screen}"));
+    let mut visible = expected.clone();
+    for cells in visible.values_mut() {
+        cells.retain(|slot, _| table.slots.contains(slot));
+    }
+    assert_eq!(table.rows, visible, "\n{screen}");
+    let reported = || expected.values().flat_map(BTreeMap::keys);
+    let marks = [reported().min() < table.slots.first(), reported().max() > table.slots.last()];
+    assert_eq!(table.marks, marks, "\n{screen}");
+    assert!(!screen.contains(": accepted by"), "{screen}");
+    table.slots
+}
+
+fn phone_text(tui: &Tui) -> String {
+    let sections = phone::render_text_sections(&tui.app, 40);
+    sections.iter().map(|section| buffer_to_string(&section.rows)).join("\n")
+}
+
+/// Returns a sandbox with three or five acceptors, which sometimes has an unusual option or a bug.
+pub(super) fn random_sandbox(rng: &mut Rng) -> Tui {
+    let mut tui = Tui::sandbox(cluster(*rng.pick(&[3, 5]).unwrap(), 2, 2));
+    match rng.next_below(10) {
+        0..3 => tui.apply("option garbage_collection true"),
+        3 => tui.apply("option local stepped"),
+        4 => tui.apply("option on_preempted rescout"),
+        5 => tui.enter(":", &format!("option bugs +{}", rng.pick(Bug::ALL).unwrap())),
+        _ => &mut tui,
+    };
+    tui
+}
+
+/// Like [`make_random_move`], but now and then wipes an acceptor's disk.
+pub(super) fn make_random_move_or_wipe(tui: &mut Tui, rng: &mut Rng) {
+    if rng.next_below(150) == 0 {
+        tui.enter(":", &format!("wipe A{}", rng.next_below(3)));
+    } else {
+        make_random_move(tui, rng);
+    }
+}
+
+#[test]
+fn table_appears_at_a_takeover_of_several_slots_and_shows_what_was_reported() {
+    let (mut tables, mut other_wins) = (0, 0);
+    for seed in seeds(scaled_case_count(150)) {
+        println!("seed {seed}");
+        let mut rng = Rng::new(seed);
+        let mut tui = random_sandbox(&mut rng);
+        tui.size = *rng.pick(&[(100, 30), (110, 50), (175, 36), (211, 50)]).unwrap();
+        for _ in 0..400 {
+            make_random_move_or_wipe(&mut tui, &mut rng);
+            let Some(expected) = expected_rows(&tui) else {
+                other_wins += usize::from(promises_of_winner(&tui).is_some());
+                assert_eq!(tui.scene().reports, None, "{}", tui.text());
+                continue;
+            };
+            tables += 1;
+            let screen = tui.text();
+            assert_eq!(Some(assert_table(&screen, &expected)), slots_of_log_grid(&screen));
+            let last_reported = expected.values().flat_map(BTreeMap::keys).max();
+            assert_eq!(assert_table(&phone_text(&tui), &expected).last(), last_reported);
+        }
+    }
+    assert_default_seeds_cover(tables > 20 && other_wins > 20, (tables, other_wins));
+}
+
+/// Returns a sandbox in which L1 has just won with the promises of A0 and A1. Before that, each of
+/// `votes`, such as `A0 0.0 1 A`, was cast.
+fn takeover_after(votes: &[&str]) -> Tui {
+    let mut tui = sandbox_after("elect L0; deliver all");
+    for vote in votes {
+        let (acceptor, ballot, slot, command) = vote.split(' ').collect_tuple().unwrap();
+        if tui.world().leader(LeaderId(0)).unwrap().state.ballot_num.to_string() != ballot {
+            tui.apply("crash L0; restart L0; elect L0; phase1 L0 A1 A2");
+        }
+        tui.apply(&format!("propose L0 {slot} {command}"));
+        tui.apply(&format!("deliver L0>{acceptor} p2a({ballot}, {slot}, {command})"));
+    }
+    tui.apply("elect L1 9.1; phase1 L1 A0 A1");
+    tui
+}
+
+#[test]
+fn vote_that_loses_is_crossed_out() {
+    let tui = takeover_after(&["A0 0.0 1 A", "A0 0.0 2 B", "A1 1.0 1 C", "A1 1.0 2 D"]);
+    let (buf, _) = tui.draw();
+    let crossed_out =
+        buf.content.iter().filter(|cell| cell.modifier.contains(Modifier::CROSSED_OUT));
+    let names: String = crossed_out.map(|cell| cell.symbol().trim()).collect();
+    assert_eq!(names, "AB", "{}", tui.text());
+}
+
+#[test]
+fn long_names_stay_distinct() {
+    let tui = takeover_after(&["A0 0.0 1 apples", "A1 0.0 2 apricot"]);
+    assert_eq!(assert_table(&tui.text(), &expected_rows(&tui).unwrap()), [1, 2]);
+}
+
+#[test]
+fn screen_reader_gets_the_table_in_words() {
+    let words = takeover_after(&["A0 0.0 1 A", "A0 0.0 3 C"]).description();
+    let table = "Reported in phase 1:\nA0 reported A for slot 1 and C for slot 3.\n\
+        A1 reported nothing.\nForced: A for slot 1 and C for slot 3.";
+    assert!(words.contains(table), "{words}");
+}
+
+#[test]
+fn experiment_on_a_slide_has_the_table() {
+    let mut tui = slide(31, 1);
+    tui.apply("submit C0 put k v; deliver all; elect L1; phase1 L1 A0 A1");
+    tui.shows("Reported in phase 1 slot    1   2").shows("forced  A   B");
+}
+
+#[test]
+fn note_names_the_slot_of_a_chosen_command_after_a_sentence_about_another_slot() {
+    let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 A; propose L0 3 C");
+    tui.apply("deliver L0>A0 p2a(0.0, 1, A); deliver L0>A1 p2a(0.0, 1, A)");
+    tui.apply("deliver L0>A0 p2a(0.0, 3, C); elect L1; phase1 L1 A0 A1");
+    tui.resize(110, 30).shows("Slot 2 looks free. A is chosen for slot 1, but no replica");
+}
+
+#[test]
+fn preempted_leader_names_its_rival_unless_it_has_just_received_a_reply() {
+    let mut tui = new_sandbox_after("> s enter s enter s enter > > p enter > > > > >");
+    assert!(!tui.world().leader(LeaderId(0)).unwrap().state.commanders.is_empty());
+    let footer = tui.scene().picture.node(LeaderId(0).into()).unwrap().tally.clone();
+    assert_eq!(footer, None);
+    tui.shows("preempted by 0.1");
+}
+
+#[test]
+fn log_panel_opens_on_the_slot_of_the_last_step() {
+    let mut tui = new_sandbox_after("> s enter s enter s enter > > p enter > >");
+    let slot = tui.scene().run_view.current_slot.unwrap();
+    let screen = tui.press("shift-tab m").text();
+    let (_, first_grid) = screen.split_once("Slot ").unwrap();
+    assert!(slot.0 > 1 && first_grid.starts_with(&format!("{slot}: accepted by")), "{screen}");
+}
