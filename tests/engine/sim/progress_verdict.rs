@@ -132,6 +132,8 @@ fn verdict_predicts_whether_a_new_command_is_decided() {
     let bugs = Bug::ALL.iter().copied().map(Some).cycle();
     let with_bugs = crate::seeds(crate::scaled_case_count(100 * Bug::ALL.len())).zip(bugs);
     let cases = seeds.chain(regression_seeds).map(|seed| (seed, None)).chain(with_bugs);
+    // Here a lagging replica gets a new command decided by the old acceptors.
+    let cases = cases.chain([(3_456_001_051, Some(Bug::ReconfigureAtOnce))]);
     let counts = cases.map(check).counts();
     println!("{counts:?}");
     assert_eq!(counts.get("wrong"), None);

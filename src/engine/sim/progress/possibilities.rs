@@ -267,6 +267,14 @@ impl<'a> PossibleFutures<'a> {
         if world.context().options.has_bug(Bug::CountDuplicates) {
             return self.acceptors_heard_by(leader).next().is_some();
         }
+        // With this bug, a replica that has yet to perform a reconfiguration still proposes to the
+        // old acceptors, which may decide a new command.
+        let first_slot = world.current_configuration().first_slot();
+        if world.context().options.has_bug(Bug::ReconfigureAtOnce)
+            && world.replicas().iter().any(|replica| replica.state.slot_out < first_slot)
+        {
+            return true;
+        }
         let is_connected_to_quorum = |phase| {
             self.configurations
                 .iter()
