@@ -12,8 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::roles::takeover::is_about_competing_votes;
 use crate::engine::protocol::{
-    AcceptorId, Ballot, CommandId, HandlerBranch, LeaderBranch, PValue, ProcessId, ScoutBranch,
-    SharedSet, Slot, pmax,
+    AcceptorId, Ballot, CommandId, HandlerBranch, LeaderBranch, LeaderId, PValue, ProcessId,
+    ScoutBranch, SharedSet, Slot, pmax,
 };
 use crate::engine::sim::Step;
 
@@ -22,9 +22,11 @@ use crate::engine::sim::Step;
 pub struct ReportTable {
     /// The highest vote in each slot, for each acceptor whose promise the leader has counted.
     pub reports: BTreeMap<AcceptorId, BTreeMap<Slot, PValue>>,
-    /// The commands that the leader must propose (invariant C2). A reported slot is missing if it
-    /// has been garbage collected, or if it belongs to another configuration.
+    /// The commands that the leader must propose (invariant C2).
     pub forced: BTreeMap<Slot, CommandId>,
+    /// The leader skips the slots below this one, because they have been garbage collected. Nothing
+    /// is forced in them, but they aren't free either.
+    pub gc_slot: Slot,
 }
 
 impl ReportTable {
@@ -32,8 +34,9 @@ impl ReportTable {
     /// votes in two or more slots.
     ///
     /// Returns `None` if the narration compares competing votes, because the table doesn't show
-    /// their ballots. Also returns `None` while a bug or an unsafe option is on, because the leader
-    /// may then ignore what was reported.
+    /// their ballots. Also returns `None` if a slot without a forced command might not be free:
+    /// while a bug or an unsafe option is on, and once a reconfiguration has been requested, because
+    /// other acceptors may then decide that slot.
     pub(crate) fn new<'a>(steps_newest_first: impl Iterator<Item = &'a Step>) -> Option<Self> {
         let mut steps = steps_newest_first.peekable();
         let takeover = *steps.peek()?;
@@ -41,20 +44,27 @@ impl ReportTable {
             HandlerBranch::Leader(LeaderBranch::Adopted { ballot }) => Some(ballot),
             _ => None,
         })?;
-        if !takeover.after.world.context().is_correct_paxos() || is_about_competing_votes(takeover)
+        let (world, context) = (&takeover.after.world, takeover.after.world.context());
+        if !context.is_correct_paxos()
+            || context.has_reconfiguration_request()
+            || is_about_competing_votes(takeover)
         {
             return None;
         }
+        let ProcessId::Leader(leader) = takeover.action.envelope()?.to else {
+            return None;
+        };
         let forced = takeover.handler_branches().filter_map(|branch| match branch {
             HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) => {
                 Some((accepted.slot, accepted.command))
             }
             _ => None,
         });
-        let reports = counted_reports(takeover, ballot, steps)?;
+        let reports = counted_reports(leader, ballot, steps)?;
         let table = Self {
             reports: reports.iter().map(|(&id, votes)| (id, pmax(votes))).collect(),
             forced: forced.collect(),
+            gc_slot: world.leader_state(leader).gc_slot,
         };
         (table.reported_slots().len() > 1).then_some(table)
     }
@@ -65,26 +75,17 @@ impl ReportTable {
     }
 }
 
-/// Returns the votes in the `p1b` messages that the scout for `ballot` has counted. `takeover` is
-/// the step in which the leader learns that the ballot is adopted.
+/// Returns the votes in the `p1b` messages that the scout of `leader` has counted for `ballot`.
 ///
 /// A scout doesn't record who reported what, so this function reads the past steps. An acceptor's
 /// own state would not do, because it may have lost or collected a vote since it replied.
 fn counted_reports<'a>(
-    takeover: &Step,
+    leader: LeaderId,
     ballot: Ballot,
     steps_newest_first: impl Iterator<Item = &'a Step>,
 ) -> Option<BTreeMap<AcceptorId, SharedSet<PValue>>> {
-    let envelope = takeover.action.envelope()?;
-    let ProcessId::Leader(leader) = envelope.to else {
-        return None;
-    };
-    // After a reconfiguration, the same ballot has a scout for each configuration.
-    let scouted_configuration = |step: &Step| {
-        Some(step.before.world.leader_state(leader).scouts.get(&ballot)?.configuration)
-    };
-    let configuration = envelope.message.configuration().or(scouted_configuration(takeover))?;
-    let is_scout_running = |step: &&Step| scouted_configuration(step) == Some(configuration);
+    let is_scout_running =
+        |step: &&Step| step.before.world.leader_state(leader).scouts.contains_key(&ballot);
     let is_counted = |branch: &HandlerBranch| {
         matches!(*branch, HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot: counted, .. })
             if counted == ballot)

@@ -194,7 +194,7 @@ fn vote_that_loses_is_crossed_out() {
 }
 
 #[test]
-fn long_names_stay_distinct() {
+fn columns_are_as_wide_as_in_the_log_grid_if_names_are_long() {
     let tui = takeover_after(&["A0 0.0 1 apples", "A1 0.0 2 apricot"]);
     assert_eq!(assert_table(&tui.text(), &expected_rows(&tui).unwrap()), [1, 2]);
 }
@@ -208,10 +208,25 @@ fn screen_reader_gets_the_table_in_words() {
 }
 
 #[test]
+fn collected_slot_does_not_look_free() {
+    let mut tui = sandbox_after("option garbage_collection true; elect L0; put k v; deliver all");
+    tui.apply("propose L0 2 B; propose L0 3 C; phase2 L0 A0; elect L1; phase1 L1 A0 A1");
+    assert_eq!(assert_table(&tui.text(), &expected_rows(&tui).unwrap()), [1, 2, 3, 4]);
+    tui.shows("skips slots below 2");
+    assert!(tui.description().contains("skips the collected slots below 2"));
+}
+
+#[test]
+fn vote_grid_stays_after_a_reconfiguration() {
+    let mut tui = sandbox_after("elect L0; put k v; deliver all; reconfigure A1 A2; deliver all");
+    tui.apply("elect L1; phase1 L1 A0 A1").shows("L1 wins").shows(": accepted by");
+}
+
+#[test]
 fn experiment_on_a_slide_has_the_table() {
     let mut tui = slide(31, 1);
     tui.apply("submit C0 put k v; deliver all; elect L1; phase1 L1 A0 A1");
-    tui.shows("Reported in phase 1 slot    1   2").shows("forced  A   B");
+    tui.shows("Reported in phase 1: slot    1   2").shows("forced  A   B");
 }
 
 #[test]
@@ -229,6 +244,8 @@ fn preempted_leader_names_its_rival_unless_it_has_just_received_a_reply() {
     let footer = tui.scene().picture.node(LeaderId(0).into()).unwrap().tally.clone();
     assert_eq!(footer, None);
     tui.shows("preempted by 0.1");
+    tui.apply("deliver L0>A2 p2a(0.0, 3, C); deliver A2>L0 p2b").shows("slot 3");
+    assert!(tui.scene().picture.node(LeaderId(0).into()).unwrap().tally.is_some());
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! Draws the [table of reports](crate::engine::narration::ReportTable), which takes the place of
-//! the [vote grid](super::grids) when a leader takes over several slots:
+//! Draws the [table of reports](ReportTable), which takes the place of the
+//! [vote grid](super::grids) when a leader takes over several slots:
 //!
 //! ```text
 //! Reported in phase 1 ───
@@ -9,20 +9,21 @@
 //! forced  B   ·   D   E
 //! ```
 //!
-//! A vote for another command than the forced one is crossed out.
+//! A vote for another command than the forced one is crossed out. Slots that have been garbage
+//! collected are gray, and a line below the table names them if there is room.
 
 use std::collections::BTreeSet;
 
 use ratatui::layout::Size;
 use ratatui::style::Style;
-use ratatui::text::{Span, Text};
+use ratatui::text::{Line, Span, Text};
 
 use super::grids::{log_cell_span, log_cell_width, log_column_count, log_grid_for_width, log_row};
-use crate::engine::narration::LogCell;
+use crate::engine::narration::{LogCell, ReportTable};
 use crate::engine::protocol::{CommandId, Slot};
 use crate::tui::scene::Scene;
 use crate::tui::widgets::text::heading_line;
-use crate::tui::widgets::theme::{BOLD, DIM, SELECTED, command_colors};
+use crate::tui::widgets::theme::{BOLD, DIM, PLAIN, SELECTED, command_colors};
 
 /// The text of the table's first line.
 pub(crate) const HEADING: &str = "Reported in phase 1";
@@ -54,13 +55,7 @@ pub(crate) fn report_table(
         log_row(Span::styled(label, BOLD), cells, cell_width)
     };
 
-    let label = if reported.first() < slots.first() { "slot  …" } else { "slot" };
-    let numbers = slots.iter().map(|slot| Span::raw(slot.to_string()));
-    let mut numbers = log_row(Span::styled(label, DIM), numbers, cell_width);
-    if reported.last() > slots.last() {
-        // The mark replaces the gap after the last column, so it always fits.
-        *numbers.spans.last_mut()? = Span::styled("…", DIM);
-    }
+    let numbers = slot_numbers(table, &reported, &slots, cell_width)?;
     let mut text = Text::from_iter([heading_line(HEADING, size.width), numbers]);
     text.extend(table.reports.iter().map(|(acceptor, votes)| {
         row(acceptor.to_string(), &|slot| {
@@ -71,7 +66,30 @@ pub(crate) fn report_table(
     text.push_line(row("forced".to_owned(), &|slot| {
         Some(Span::styled(name(*table.forced.get(slot)?), SELECTED.patch(BOLD)))
     }));
+    if *slots.first()? < table.gc_slot && text.height() < size.height.into() {
+        text.push_line(Line::styled(format!("skips slots below {}", table.gc_slot), DIM));
+    }
     Some(text)
+}
+
+/// Returns the row with the numbers of the table's `slots`. A `…` marks each side on which some of
+/// the `reported` slots are out of sight.
+fn slot_numbers(
+    table: &ReportTable,
+    reported: &BTreeSet<Slot>,
+    slots: &[Slot],
+    cell_width: u16,
+) -> Option<Line<'static>> {
+    let label = if reported.first() < slots.first() { "slot  …" } else { "slot" };
+    let numbers = slots.iter().map(|slot| {
+        Span::styled(slot.to_string(), if *slot < table.gc_slot { DIM } else { PLAIN })
+    });
+    let mut line = log_row(Span::styled(label, DIM), numbers, cell_width);
+    if reported.last() > slots.last() {
+        // The mark replaces the gap after the last column, so it always fits.
+        *line.spans.last_mut()? = Span::styled("…", DIM);
+    }
+    Some(line)
 }
 
 /// Returns the last `count` of the `reported` slots. If there is room for all of them and for the
@@ -90,7 +108,7 @@ fn vote_style(command: CommandId, forced: Option<&CommandId>) -> Style {
     match forced {
         Some(&forced) if forced == command => command_colors(command).as_text(),
         Some(_) => DIM.crossed_out(),
-        // The leader skips this slot, for example because it has been garbage collected.
+        // The slot has been garbage collected.
         None => DIM,
     }
 }

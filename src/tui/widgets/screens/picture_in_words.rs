@@ -167,7 +167,10 @@ fn describe_reports(table: &ReportTable) -> String {
         format!("{acceptor} reported {}.", list(commands.collect()))
     });
     let forced = table.forced.range(first..).map(|(slot, command)| (slot, *command));
-    chain!([heading], reports, [format!("Forced: {}.", list(forced.collect()))]).join("\n")
+    let forced = format!("Forced: {}.", list(forced.collect()));
+    let skipped = (table.gc_slot > Slot(0))
+        .then(|| format!("The leader skips the collected slots below {}.", table.gc_slot));
+    chain!([heading], reports, [forced], skipped).join("\n")
 }
 
 /// Returns a passage for each row of `grid`, followed by passages for its "not chosen" caption and

@@ -17,6 +17,7 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::Constraint::{Fill, Length, Max};
 use ratatui::layout::{Layout, Margin, Rect, Size};
+use ratatui::text::Span;
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use crate::engine::narration::VoteGrid;
@@ -37,7 +38,7 @@ use crate::tui::widgets::main_content::rows_left_by_boxes;
 use crate::tui::widgets::status_lines::Narration;
 use crate::tui::widgets::text::{blank_buffer, display_width, nth_row};
 use crate::tui::widgets::text_panel::TextPanelHeight;
-use crate::tui::widgets::theme::DIM;
+use crate::tui::widgets::theme::{BOLD, DIM};
 use crate::tui::widgets::{
     ClickAreas, DisplayOptions, RenderState, STANDARD_SCREEN_SIZE, cluster, header, key_bar,
     main_content, menu, panel, popup, text_panel,
@@ -129,9 +130,11 @@ fn draw_text_and_votes(
     let Some(mut table) = report_table(scene, scene.shows_log_grid, size) else {
         return text_panel::draw(scene.votes.as_ref(), text, area, buf, clicks);
     };
-    let widths = [Fill(1), Length(display_width(reports::HEADING)), Length(size.width)];
-    let [left, heading, right] = Layout::horizontal(widths).spacing(1).areas(area);
-    table.lines.remove(0).render(heading, buf);
+    let heading = Span::styled(format!("{}:", reports::HEADING), BOLD);
+    let widths = [Fill(1), Length(heading.width() as u16), Length(size.width)];
+    let [left, middle, right] = Layout::horizontal(widths).spacing(1).areas(area);
+    heading.render(middle, buf);
+    table.lines.remove(0);
     table.render(right, buf);
     text_panel::draw(None, text, left, buf, clicks)
 }
