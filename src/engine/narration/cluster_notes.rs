@@ -142,8 +142,8 @@ pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
 
 /// If `step` starts phase 2 for slots that are already chosen, explains why the leader does that.
 ///
-/// If the note `follows_other_slots` in the same line, it names the slots of the chosen commands.
-/// They would otherwise seem to belong to those other slots.
+/// Set `follows_other_slots` if an earlier sentence in the line names other slots. The note then
+/// names the slots of its own commands, which would otherwise seem to belong to those other slots.
 pub(crate) fn reproposal_note(
     view: &ViewOptions,
     step: &Step,

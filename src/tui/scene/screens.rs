@@ -38,9 +38,9 @@ impl<'a> Scene<'a> {
             && frame.timed_part.is_none()
             && !frame.runs_for_layout.iter().any(is_sampled);
         for run in chain(&*frame.runs_for_layout, is_missing.then_some(&frame.run)) {
-            // These pictures only serve to size the boxes. Build them as the sandbox would, so that
-            // they don't change as the user steps through the page. They take a task's mode, because
-            // the boxes of free play have different text from those of a lesson.
+            // These pictures only serve to size the boxes. Build them without the page's story, so
+            // that they don't change as the user steps through the page. Use a task's mode, because
+            // free play words its boxes differently.
             let input = &SceneInput::new(run, input.view);
             let story = Story {
                 merges_labels_across_slots: false,

@@ -78,11 +78,15 @@ fn every_row_shows_what_it_promises_on_slide_36() {
 
 #[test]
 fn new_leader_wants_another_command_on_each_slide_that_the_table_names() {
-    for number in [32, 35, 36] {
+    // On slide 34, L0 has already been preempted.
+    for number in [32, 33, 35, 36, 37, 38] {
         let mut tui = slide(number, 1);
         assert!(tui.press("p L 0 >").is_active(1), "slide {number}");
         let before = &tui.run_tree().last_step().unwrap().before.world;
         let own = before.leaders()[1].state.proposals.values().map(ToString::to_string);
         assert_eq!(own.collect_vec(), ["B"], "slide {number}");
+        if number >= 36 {
+            tui.shows("It must propose A, not B");
+        }
     }
 }

@@ -64,8 +64,8 @@ pub struct PickerEntry {
     phrasings: Vec<String>,
     /// The terms that the entry defines.
     defined_terms: Vec<String>,
-    /// Whether the filter ranks the entry below the other matches. For a question, that applies
-    /// only to the entries that match about as well.
+    /// Whether the filter ranks the entry below the other matches. In a list that is searched by
+    /// question, this only lowers the entry's score.
     is_ranked_lower: bool,
     /// Whether the entry is listed only when it matches the filter.
     is_search_only: bool,
