@@ -12,6 +12,7 @@
 //! | `4d115ab0/` | What [that release](release_4d115ab0) added to the format |
 //! | `19afc94e/` | What [that release](release_19afc94e) added |
 //! | `432653d4/` | What [that release](release_432653d4) added |
+//! | `d1a53dbf/` | What [that release](release_d1a53dbf) added |
 //!
 //! `web/tests/format_1.rs` checks the web page's files.
 
@@ -19,6 +20,7 @@ mod facts;
 mod release_19afc94e;
 mod release_432653d4;
 mod release_4d115ab0;
+mod release_d1a53dbf;
 
 use std::fs;
 use std::path::{Path, PathBuf};
