@@ -226,9 +226,9 @@ pub(super) fn draw_text_only_page(
 
 /// Draws the text and its explanation at the top of `area`, and the choices at the bottom.
 ///
-/// If there are too few rows, an exercise's `say` is cut first, because the student can't go on
-/// without the question, its choices or a hint. The area for the choices shrinks next, because the
-/// user can scroll through the choices with ↑ and ↓.
+/// If there are too few rows, the area for the choices shrinks first, because the user can scroll
+/// through the choices with ↑ and ↓. An exercise's `say` is cut next, because the student can't go
+/// on without the question or a hint.
 pub(super) fn draw_text_and_choices(
     text: &TextPanel,
     banner_width: u16,
@@ -251,8 +251,9 @@ pub(super) fn draw_text_and_choices(
     is_whole
 }
 
-/// Cuts the `say` at the start of `rows`, so that the rest of `text` and its choices fit in `area`.
-/// A warning marks the cut, unless its row would leave no room for any choice.
+/// Cuts the `say` at the start of `rows` if `text` doesn't fit in `area` beside the
+/// [`fewest_choice_rows`]. A warning marks the cut, unless its row would leave no room for any
+/// choice.
 fn with_say_cut(
     mut rows: Vec<Line<'static>>,
     text: &TextPanel,
@@ -261,11 +262,12 @@ fn with_say_cut(
 ) -> Vec<Line<'static>> {
     let without_say = TextPanel { markdown: text.ask.clone(), ..text.clone() };
     let last_rows = rows_above_choices(&without_say, area.width, banner_width);
-    if rows.len() <= last_rows.len() {
+    let choice_rows = fewest_choice_rows(&text.choices, area.width);
+    let fits = rows.len() + usize::from(choice_rows) <= area.height.into();
+    if fits || rows.len() <= last_rows.len() {
         return rows;
     }
     let spare_rows = usize::from(area.height).saturating_sub(last_rows.len());
-    let choice_rows = choices_height(&text.choices, area.width);
     if spare_rows <= choice_rows.min(MIN_CHOICE_ROWS).into() {
         return last_rows;
     }
@@ -417,6 +419,13 @@ fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
 
 fn choices_height(choices: &[ChoiceRow], width: u16) -> u16 {
     choices.iter().map(|choice| choice_height(choice, width)).fold(0, u16::saturating_add)
+}
+
+/// Returns the fewest rows in which the user can scroll to each of `choices` and read all of it.
+fn fewest_choice_rows(choices: &[ChoiceRow], width: u16) -> u16 {
+    let tallest = choices.iter().map(|choice| choice_height(choice, width)).max().unwrap_or(0);
+    // One more row says how many choices are hidden.
+    tallest.saturating_add(1).min(choices_height(choices, width))
 }
 
 fn body_width(panel_width: u16) -> u16 {

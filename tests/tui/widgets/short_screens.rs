@@ -82,7 +82,7 @@ fn text_and_choices_that_do_not_fit_are_marked() {
 }
 
 #[test]
-fn long_text_of_a_question_is_cut_before_its_ask_its_choices_and_its_feedback_are() {
+fn long_text_of_a_question_is_cut_before_its_ask_and_its_feedback_are() {
     for (words, show) in iproduct!((10..400).step_by(15), ["", "shows: [],"]) {
         let say = "word ".repeat(words);
         let mut tui = Tui::pages(&format!(
@@ -93,10 +93,33 @@ fn long_text_of_a_question_is_cut_before_its_ask_its_choices_and_its_feedback_ar
         for keys in ["", "2"] {
             let text = tui.press(keys).text();
             assert_eq!(text.matches("Which?").count(), 1, "{text}");
-            assert!(text.contains("[3] C"), "{text}");
+            assert!(text.contains("[3] C") || text.contains(HIDDEN_CHOICES), "{text}");
             assert_eq!(text.contains(CUT_OFF_TEXT), text.matches("word").count() < words, "{text}");
         }
         tui.shows("WRONG").shows("Think again.");
+    }
+}
+
+#[test]
+fn choices_scroll_before_the_text_is_cut_and_each_can_be_read_whole() {
+    let layouts = [("", (80, 24)), ("shows: [],", (80, 24)), ("", (100, 30))];
+    for (say_rows, choice_words, (show, size)) in iproduct!(1..22, [1, 20, 40], layouts) {
+        let say = "- word\\n".repeat(say_rows);
+        let [a, b, c, d] = ["A", "B", "C", "D"].map(|name| {
+            format!(r#"(text: "Pick{name} {}End{name}", why: ".")"#, "long ".repeat(choice_words))
+        });
+        let mut tui = Tui::pages(&format!(
+            r#"Page(title: "T", say: "{say}", {show}
+                kind: Question(ask: "Which?", position: 1, right: {a}, wrong: [{b}, {c}, {d}]))"#
+        ));
+        tui.size = size;
+        let text = tui.shows("Which?").text();
+        let is_cut = text.matches("word").count() < say_rows;
+        assert_eq!(text.contains(CUT_OFF_TEXT), is_cut, "{text}");
+        assert!(!is_cut || say_rows > 3 && text.matches("Pick").count() == 1, "{text}");
+        for end in ["EndA", "EndB", "EndC", "EndD"] {
+            tui.press("down").shows(end);
+        }
     }
 }
 
