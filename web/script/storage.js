@@ -45,14 +45,9 @@ function passOnChanges(keys) {
   const stored = readChanges(keys)
   const changedKeys = Object.keys(stored)
   if (changedKeys.length === 0) return []
-  // The change may have made room for a pending run. Another tab may be about to retry a write of
-  // the same run, so treat its stored version as changed too.
-  for (const key of Object.keys(unwritten)) {
-    if (key.startsWith(RUN_PREFIX) && storedText(key)) stored[key] = storedText(key)
-  }
   // Discard this tab's pending writes of those entries, because a retry would undo the changes. The
   // app responds with other writes that keep its unsaved work.
-  for (const key of Object.keys(stored)) delete unwritten[key]
+  for (const key of changedKeys) delete unwritten[key]
   send({ stored })
   flushUnwritten()
   return changedKeys

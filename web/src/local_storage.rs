@@ -157,6 +157,9 @@ pub(crate) struct LocalStorage {
     keys_written_here: BTreeSet<String>,
     /// The keys whose writes the script has last reported as failed.
     unwritten: BTreeSet<String>,
+    /// The keys whose latest write from this tab has failed at first. Two tabs that wait for room
+    /// retry at the same moment, so one of them can overwrite the other's entry without seeing it.
+    delayed: BTreeSet<String>,
     /// What each entry of progress was before this tab's latest changes to it. If those changes are
     /// `unwritten`, this is what the storage still holds.
     baselines: Entries,
@@ -192,6 +195,7 @@ impl LocalStorage {
     }
 
     pub(crate) fn set_unwritten(&mut self, keys: BTreeSet<String>) {
+        self.delayed.extend(keys.iter().cloned());
         self.unwritten = keys;
     }
 
@@ -201,13 +205,16 @@ impl LocalStorage {
     }
 
     /// Records the `changes` that other tabs have made, and passes them to `app`. If this tab
-    /// has failed to write one of the changed entries, returns a write that keeps its work.
+    /// has failed to write one of the changed entries, returns a write that keeps its work. It does
+    /// the same if another tab has overwritten a run whose write was [delayed](Self::delayed).
     pub(crate) fn receive(&mut self, mut changes: Entries, app: &mut App) -> Entries {
         let mut writes = Entries::new();
         for (key, text) in &changes {
             let own = self.entries.get(key).filter(|_| self.unwritten.contains(key));
+            let is_delayed_write_replaced = self.delayed.remove(key) && !text.is_empty();
             match parse_storage_key(key) {
                 Some(run @ SaveFileKey::Run(_)) => {
+                    let own = own.or(self.entries.get(key).filter(|_| is_delayed_write_replaced));
                     let is_open = app.workspace().files_of_open_sessions().any(|file| *file == run);
                     if own.is_some() || is_open && !text.is_empty() {
                         let renamed = app.give_run_new_file(&run);
@@ -311,6 +318,7 @@ impl LocalStorage {
             }
         };
         self.origins.remove(&data.file_key());
+        self.delayed.remove(&key);
         self.keys_written_here.insert(key.clone());
         self.entries.insert(key.clone(), entry.clone());
         writes.insert(key, entry);

@@ -184,6 +184,41 @@ for (const [change, keys] of Object.entries({ replaces: ["2", "z"], deletes: ["5
   })
 }
 
+// Returns a tab whose stored run has a crash of A0. Its later crash of A1 isn't saved, because it
+// lacks less room than `run/small` takes. Also returns another tab of the same site.
+async function tabThatLacksLittleRoom() {
+  const page = await open("#sandbox", { ...DESKTOP, reducedMotion: "reduce" })
+  await press(page, ">", ">", ">", "c", "A", "0")
+  const other = await openBeside(page, "other")
+  await other.evaluate(() => {
+    const [, run] = Object.entries(localStorage).find(([key]) => key.includes("/run/"))
+    localStorage.setItem("paxoscope/1/run/small", "deflate,".padEnd(run.length - 10, "x"))
+    localStorage.setItem("paxoscope/1/run/large", "deflate,".padEnd(3_000_000 - 2 * run.length + 10, "x"))
+  })
+  await page.waitForFunction(() => localStorage.getItem("paxoscope/1/run/large"))
+  await page.keyboard.type("cA1Cthis caption makes the run longer\n")
+  await waitForText(page, "not saved")
+  return [page, other]
+}
+
+test("a run is stored when another tab deletes a smaller run that frees enough room", async () => {
+  const [page, other] = await tabThatLacksLittleRoom()
+  await other.evaluate(() => localStorage.removeItem("paxoscope/1/run/small"))
+  await waitForText(page, "Everything is saved now.")
+  await page.reload()
+  await waitForText(page, "this caption makes")
+})
+
+test("a run that isn't saved reopens in its last stored version after another tab has stored something", async () => {
+  const [page, other] = await tabThatLacksLittleRoom()
+  await other.goto(`${site.url}#roles/2`)
+  await waitForText(other, "2 of")
+  await page.waitForFunction(() => localStorage.getItem("paxoscope/1/progress/roles"))
+  await page.waitForTimeout(300)
+  await page.reload()
+  await waitForText(page, /A[01] crashes/)
+})
+
 test("two tabs that continue one run without room both store it when a third tab makes room", async () => {
   const first = await open("#sandbox", { ...DESKTOP, reducedMotion: "reduce" })
   await press(first, "c", "A", "0")

@@ -183,3 +183,26 @@ fn phone_keeps_warning_that_nothing_is_saved() {
     tab.send(Event::Unwritten { keys: Vec::new(), reason: None });
     assert!(!tab.text().contains("Not saved"));
 }
+
+#[test]
+fn two_tabs_that_retry_one_run_at_the_same_time_keep_both_versions() {
+    let browser = Browser::default();
+    let mut first = browser.open("#sandbox");
+    first.press("space");
+    let key = first.entry().open_work.clone().unwrap();
+    let mut second = first.reload();
+    // Each write fails at first, and then succeeds before the tab has seen the other one.
+    for (tab, keys) in [(&mut first, "c A 1"), (&mut second, "c A 2")] {
+        tab.press(keys);
+        tab.send(Event::Unwritten { keys: vec![key.clone()], reason: Some("full".to_owned()) });
+        tab.send(Event::Unwritten { keys: Vec::new(), reason: None });
+    }
+    for _ in 0..2 {
+        first.send(Event::StoredByOtherTab([(key.clone(), browser.stored(&key))].into()));
+    }
+    assert_eq!(browser.storage.borrow().len(), 2);
+    for (tab, step) in [(first, "crash A1"), (second, "crash A2")] {
+        let run = tab.reload().scenario().to_ron();
+        assert!(run.contains(step), "{run}");
+    }
+}
