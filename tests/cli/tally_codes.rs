@@ -1,4 +1,4 @@
-//! `paxoscope tally` counts only the latest of the results that have the same code.
+//! `paxoscope tally` counts only one of the results that have the same code.
 
 use std::fs;
 
@@ -73,6 +73,48 @@ Where rows";
         files.sort_by_cached_key(|_| rng.next_u64());
         let output = tally(&files);
         assert!(output.starts_with(expected), "seed {seed}\n{output}");
+    }
+}
+
+/// Returns one student's result on a `day` in January. It has a page for each of the `versions`,
+/// and the first `finished` of those pages are finished.
+fn partial_result(day: usize, versions: &[u8], finished: usize) -> String {
+    let line = |(index, version): (usize, &u8)| {
+        let outcome = match index.checked_sub(finished) {
+            None => ["wrong on the first try", "solved with hints"][index % 2],
+            Some(_) => ["skipped", "tried but not solved", "with the answer shown"][day % 3],
+        };
+        format!("w/{}, {outcome}: Page {version} [v{version:06}]\n", index + 1)
+    };
+    let lines = versions.iter().enumerate().map(line).join("");
+    format!("W: not done\n{lines}Result 7f3a9c21e4, made 2027-01-{day:02}T13:12:05Z.\n")
+}
+
+#[test]
+fn fullest_result_counts_among_those_with_the_versions_of_the_latest() {
+    // Each lesson has a number that it shares with those in which its pages have only moved. The
+    // other edits correct a page, remove one, and add one.
+    let lessons: [(u8, &[u8]); 5] =
+        [(0, &[1, 2, 3]), (0, &[3, 1, 2]), (1, &[1, 2, 4]), (2, &[1, 2]), (3, &[1, 2, 3, 5])];
+    for seed in seeds(full_case_count(40)) {
+        let mut rng = Rng::new(seed);
+        let mut results = (1..=2 + rng.next_below(4))
+            .map(|day| {
+                let (edit, versions) = *rng.pick(&lessons).unwrap();
+                (edit, rng.next_below(versions.len() + 1), day, versions)
+            })
+            .collect_vec();
+        let (latest_edit, ..) = *results.last().unwrap();
+        let (.., best_day, _) =
+            *results.iter().filter(|result| result.0 == latest_edit).max().unwrap();
+        results.sort_by_cached_key(|_| rng.next_u64());
+        let names = ["", "day1", "day2", "day3", "day4", "day5"];
+        let files = results.iter().map(|&(_, finished, day, versions)| {
+            (names[day], partial_result(day, versions, finished))
+        });
+        let output = tally(&files.collect_vec());
+        let note = format!("counted the same code in {} instead", names[best_day]);
+        assert_eq!(output.matches(&note).count(), results.len() - 1, "seed {seed}\n{output}");
     }
 }
 

@@ -1,7 +1,11 @@
 //! Collects the results of a class, and decides which of them count.
 //!
-//! Results are the same student's if their lesson and their [code](ResultCode) agree, and only the
-//! latest of them counts. A result without a code counts each time that it appears.
+//! Results are the same student's if their lesson and their [code](ResultCode) agree, and only one
+//! of them counts. A result without a code counts each time that it appears.
+//!
+//! A result's time says when it was shown, so old work can have a late time. Within one version of
+//! a lesson, however, a student's work only grows. The latest result therefore decides only which
+//! versions of the exercises count. Among the results with those versions, the fullest one counts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -70,10 +74,10 @@ impl<'a> Inbox<'a> {
         let mut left_out = BTreeMap::new();
         for copies in by_student.chunk_by(|one, next| self.student_of(one) == self.student_of(next))
         {
-            let latest = self.position_of_latest(copies);
-            counted.push(copies[latest]);
-            for (_, copy) in copies.iter().enumerate().filter(|(index, _)| *index != latest) {
-                *left_out.entry([copy.file, copies[latest].file]).or_default() += 1;
+            let best = self.position_of_counted(copies);
+            counted.push(copies[best]);
+            for (_, copy) in copies.iter().enumerate().filter(|(index, _)| *index != best) {
+                *left_out.entry([copy.file, copies[best].file]).or_default() += 1;
             }
         }
         let tally = self.tally_of(&counted);
@@ -92,15 +96,28 @@ impl<'a> Inbox<'a> {
         (result.stamp.map(|stamp| stamp.code), &self.lines[result.lines[0]].head.lesson)
     }
 
-    /// Returns the position of the copy that counts. Among equal times, that is the most complete
-    /// copy. The text and the file's name break other ties, so that the order of the files doesn't
-    /// matter.
-    fn position_of_latest(&self, copies: &[&Entry<'a>]) -> usize {
-        let rank = |copy: &Entry<'a>| {
-            let lines = copy.lines.iter().map(|&index| &self.lines[index]).collect_vec();
-            (copy.time(), lines.len(), lines, copy.file)
+    /// Returns the position of the copy that counts. Among the copies that have the same versions
+    /// as the latest one, that is the copy with the most finished exercises.
+    fn position_of_counted(&self, copies: &[&Entry<'a>]) -> usize {
+        // Skip the comparison for a student who has handed in once, as most have.
+        if copies.len() == 1 {
+            return 0;
+        }
+        let lines =
+            |copy: &Entry<'a>| copy.lines.iter().map(|&index| &self.lines[index]).collect_vec();
+        // Among equal times, prefer the most complete copy. The text and the file's name break
+        // other ties, so that the order of the files doesn't matter.
+        let recency = |copy: &Entry<'a>| (copy.time(), copy.lines.len(), lines(copy), copy.file);
+        // The versions are sorted, because moving a page changes no exercise.
+        let versions =
+            |copy| lines(copy).into_iter().map(|line| &line.version).sorted().collect_vec();
+        let latest_versions = copies.iter().copied().max_by_key(|copy| recency(copy)).map(versions);
+        let rank = |copy| {
+            let finished =
+                lines(copy).iter().filter(|line| !line.head.outcome.is_unfinished()).count();
+            (Some(versions(copy)) == latest_versions, finished, recency(copy))
         };
-        copies.iter().position_max_by(|one, other| rank(one).cmp(&rank(other))).unwrap_or(0)
+        copies.iter().copied().map(rank).position_max().unwrap_or(0)
     }
 
     fn tally_of(&self, counted: &[&Entry<'_>]) -> Tally {

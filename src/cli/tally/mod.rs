@@ -1,7 +1,7 @@
 //! Counts the results that students have handed in, for `paxoscope tally`.
 //!
 //! [`submission`] reads a file, and [`parse`] finds the results in its text. An [`Inbox`] collects
-//! them and picks each student's latest one. [`counts`] adds those up, and prints the rows.
+//! them and picks one for each student. [`counts`] adds those up, and prints the rows.
 
 mod counts;
 mod inbox;

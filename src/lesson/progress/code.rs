@@ -12,7 +12,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// A random code for a student's work in one lesson. It says nothing about the student or the
-/// computer. `paxoscope tally` counts only the latest result with each code.
+/// computer. `paxoscope tally` counts only one result with each code.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct ResultCode(u64);

@@ -48,7 +48,7 @@ pub enum ExerciseOutcome {
 
 impl ExerciseOutcome {
     /// Returns `true` if this outcome keeps the lesson from being done.
-    const fn is_unfinished(self) -> bool {
+    pub const fn is_unfinished(self) -> bool {
         matches!(self, Self::AnswerShown | Self::Skipped | Self::Unsolved)
     }
 }
