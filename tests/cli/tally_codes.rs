@@ -119,6 +119,22 @@ fn fullest_result_counts_among_those_with_the_versions_of_the_latest() {
 }
 
 #[test]
+fn code_is_found_anywhere_before_the_next_result() {
+    let results = result(1, 9, "right", NEW_KEY) + &result(1, 3, "wrong", OLD_KEY);
+    let rows: [fn((usize, &str)) -> String; 4] = [
+        |(number, line)| format!("<tr><th>{number}</th><td>{line}</td></tr>"),
+        |(number, line)| format!("{number},Ann,\"{line}\",Results of week 3\r\n"),
+        |(number, line)| format!("{number:4}  {line}\n"),
+        |(_, line)| format!("[13:12] Rémi: {line}\n"),
+    ];
+    for row in rows {
+        let text = results.lines().enumerate().map(row).join("");
+        let output = tally(&[("a.txt", text.clone())]);
+        assert!(output.starts_with("w: 1 result\n") && !output.contains("wrong"), "{text}{output}");
+    }
+}
+
+#[test]
 fn line_with_the_code_survives_what_the_other_lines_survive() {
     let (earlier, later) = (result(1, 3, "wrong", OLD_KEY), result(1, 9, "right", NEW_KEY));
     let changes: [fn(&str) -> String; 8] = [
@@ -142,13 +158,13 @@ fn line_with_the_code_survives_what_the_other_lines_survive() {
 }
 
 #[test]
-fn results_are_one_students_only_if_the_same_code_directly_follows_the_same_lesson() {
+fn results_are_one_students_only_if_the_same_code_follows_the_same_lesson() {
     let first = result(1, 3, "right", OLD_KEY);
     let without_code = first.split_once("Result").unwrap().0;
     for pair in [
         [first.clone(), result(2, 3, "right", OLD_KEY)],
         [first.clone(), first.replace("w/", "x/")],
-        [first.clone(), first.replace("Result", "Ann's Result")],
+        [first.clone(), first.replace("Result", "X: done\nResult")],
         [first.clone(), first.replace("-01-", "-13-")],
         [without_code.to_owned(), without_code.to_owned()],
     ] {

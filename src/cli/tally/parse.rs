@@ -73,7 +73,8 @@ pub(super) fn results_in(text: &str, lines: &mut DistinctLines) -> Vec<StudentRe
     let mut has_result_ended = true;
     for (head, tail) in heads_and_tails(&text) {
         let (line, after_version) = parse_tail(head, tail);
-        let stamp = stamp_at_start(after_version);
+        let before_next_result = text_before_verdict(after_version);
+        let stamp = first_stamp_in(before_next_result.unwrap_or(after_version));
         let (index, _) = lines.insert_full(line);
         // A result lists the pages of one lesson in order, so any other line starts a new result.
         let is_before = |&previous: &usize| {
@@ -87,7 +88,7 @@ pub(super) fn results_in(text: &str, lines: &mut DistinctLines) -> Vec<StudentRe
             }
             Some(_) | None => results.push(StudentResult { lines: vec![index], stamp }),
         }
-        has_result_ended = stamp.is_some() || has_verdict(after_version);
+        has_result_ended = stamp.is_some() || before_next_result.is_some();
     }
     results
 }
@@ -191,6 +192,11 @@ fn parse_tail(head: Head, tail: &str) -> (ResultLine, &str) {
     (line, parts.map_or("", |[.., after]| after))
 }
 
+/// Finds the last line of a result in `text`. Other text may come first, such as a row's number.
+fn first_stamp_in(text: &str) -> Option<Stamp> {
+    text.match_indices(['R', 'r']).find_map(|(start, _)| stamp_at_start(&text[start..]))
+}
+
 /// Parses the last line of a result, if `text` begins with it.
 ///
 /// Only ASCII letters and digits are read. The line is therefore found however it has been wrapped,
@@ -214,11 +220,13 @@ fn stamp_at_start(text: &str) -> Option<Stamp> {
     Some(Stamp { code, time })
 }
 
-/// Returns `true` if `text` has the ": done" or ": not done" of a result's first line.
-fn has_verdict(text: &str) -> bool {
+/// Returns the part of `text` before the ": done" or ": not done" of a result's first line, or
+/// `None` if `text` has no such line.
+fn text_before_verdict(text: &str) -> Option<&str> {
     let is_verdict =
         |rest| ["done", "not done"].iter().any(|words| strip_words(rest, words).is_some());
-    text.split(':').skip(1).any(is_verdict)
+    let (colon, _) = text.match_indices(':').find(|(colon, _)| is_verdict(&text[colon + 1..]))?;
+    Some(&text[..colon])
 }
 
 /// Finds the first version in `tail`, such as `[v3f9a07]`. Returns the text before it, its digits,
