@@ -8,7 +8,7 @@ use itertools::Itertools;
 use paxoscope::engine::sim::rng::Rng;
 use tempfile::tempdir;
 
-use crate::common::binary::{ProcessOutput, paxoscope, with_stdin};
+use crate::common::binary::{self, ProcessOutput, with_stdin};
 use crate::common::screen::Tui;
 use crate::{full_case_count, seeds};
 
@@ -47,8 +47,18 @@ fn write(dir: &Path, name: &str, contents: impl AsRef<[u8]>) {
     fs::write(path, contents).unwrap();
 }
 
+/// Removes the notes on results without a code, which no result in this file has.
+fn without_notes_on_codes(output: ProcessOutput) -> ProcessOutput {
+    let lines = output.out.split_inclusive('\n').filter(|line| !line.contains("without a code"));
+    ProcessOutput { out: lines.collect(), ..output }
+}
+
+fn paxoscope(dir: &Path, arguments: &[&str]) -> ProcessOutput {
+    without_notes_on_codes(binary::paxoscope(dir, arguments))
+}
+
 fn tally(input: impl AsRef<[u8]>) -> ProcessOutput {
-    with_stdin(tempdir().unwrap().path(), &["tally", "-"], input.as_ref())
+    without_notes_on_codes(with_stdin(tempdir().unwrap().path(), &["tally", "-"], input.as_ref()))
 }
 
 #[test]
@@ -451,7 +461,7 @@ fn corrected_key_gets_a_row_of_its_own_and_the_tally_says_why() {
         rows[1..3].iter().all(|row| row.contains("Q1, version ") && row.contains(" of 1 ")),
         "{rows:?}"
     );
-    assert!(rows[rows.len() - 2].contains("different versions of an edited lesson"), "{rows:?}");
+    assert!(rows[rows.len() - 1].contains("different versions of an edited lesson"), "{rows:?}");
 }
 
 #[test]

@@ -135,6 +135,22 @@ fn code_is_found_anywhere_before_the_next_result() {
 }
 
 #[test]
+fn note_names_each_file_with_results_that_have_no_code() {
+    let whole = result(1, 3, "right", OLD_KEY);
+    let cell = |end: &str| format!("Ann,\"{}\"\r\n", &whole[..whole.rfind(end).unwrap()]);
+    let output = tally(&[
+        ("whole.txt", whole.clone()),
+        ("form.csv", cell("[v") + &cell("made") + &result(2, 3, "right", OLD_KEY)),
+        ("late.csv", cell("w/2")),
+    ]);
+    let notes = output.lines().filter(|line| line.contains("may be cut off or repeated"));
+    let expected =
+        ["Found 2 results without a code in form.csv", "Found 1 result without a code in late.csv"];
+    assert_eq!(notes.map(|note| note.split_once(". ").unwrap().0).collect_vec(), expected);
+    assert!(output.contains("version unknown") && !output.contains("edited"), "{output}");
+}
+
+#[test]
 fn line_with_the_code_survives_what_the_other_lines_survive() {
     let (earlier, later) = (result(1, 3, "wrong", OLD_KEY), result(1, 9, "right", NEW_KEY));
     let changes: [fn(&str) -> String; 8] = [

@@ -72,5 +72,8 @@ fn unedited_figure_can_be_replaced() {
 #[test]
 fn results_get_the_same_tally() {
     let output = paxoscope(&frozen_file(""), &["tally", "results"]);
-    assert_eq!((output.code, output.out), (Some(0), read("tally.txt")));
+    let notes = output.out.strip_prefix(&read("tally.txt")).expect(&output.out);
+    // That release had no codes, so each file gets a note.
+    assert!(notes.lines().all(|note| note.contains("without a code")), "{notes}");
+    assert_eq!(output.code, Some(0));
 }

@@ -21,6 +21,8 @@ use crate::lesson::ExerciseOutcome;
 use crate::tui::app::ContentLibrary;
 
 const BAR_WIDTH: usize = 10;
+/// What a row shows in place of a version if its lines have none.
+const UNKNOWN_VERSION: &str = "unknown";
 
 /// The counts of all the results so far. They are displayed in the order of lessons and pages.
 #[derive(Default)]
@@ -72,15 +74,26 @@ impl Tally {
         }
     }
 
-    /// Returns the sentence that explains the versions in the tally, or nothing if it shows none.
-    pub(super) fn legend(&self) -> &'static str {
-        let mut rows = self.lessons.values().flat_map(LessonCounts::rows);
-        if rows.any(|row| row.version.is_some()) {
-            "Where rows show a version, they count different versions of an edited lesson\n\
-             (\"unknown\" means that the result came from an older Paxoscope).\n"
-        } else {
-            ""
+    /// Returns the sentences that explain the versions in the tally, or nothing if it shows none.
+    pub(super) fn legend(&self) -> String {
+        let (mut is_edited, mut has_unknown) = (false, false);
+        for lesson in self.lessons.values() {
+            let (unknown, others): (Vec<_>, Vec<_>) =
+                lesson.rows().into_iter().partition(|row| row.version == Some(UNKNOWN_VERSION));
+            has_unknown |= !unknown.is_empty();
+            is_edited |= !others.iter().map(|row| row.page).all_unique()
+                || !others.iter().map(|row| row.title).all_unique();
         }
+        let mut legend = String::new();
+        if is_edited {
+            legend +=
+                "Where rows show a version, they count different versions of an edited lesson.\n";
+        }
+        if has_unknown {
+            legend += "An \"unknown\" version means that a line is cut off, or came from an older \
+                Paxoscope.\n";
+        }
+        legend
     }
 }
 
@@ -105,7 +118,7 @@ impl LessonCounts {
         let mut rows = Vec::new();
         for ((id, counts), (page, title)) in exercises().zip(headings) {
             let version = match id {
-                ExerciseId::Page(_) => "unknown",
+                ExerciseId::Page(_) => UNKNOWN_VERSION,
                 ExerciseId::Version(digits) => digits,
             };
             let is_ambiguous = rows_per_page[&page] > 1 || rows_per_title[title] > 1;

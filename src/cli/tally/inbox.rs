@@ -26,7 +26,7 @@ use crate::lesson::ResultCode;
 pub(crate) struct Inbox<'a> {
     lines: DistinctLines,
     results: Vec<Entry<'a>>,
-    /// The lines to print about files that have no result, or are not in Unicode.
+    /// The lines to print about files that have no result, lack a code, or are not in Unicode.
     notes_on_files: String,
 }
 
@@ -48,6 +48,13 @@ impl<'a> Inbox<'a> {
         let Submission { results, legacy_encoding } = Submission::read(file, &mut self.lines)?;
         if results.is_empty() {
             self.notes_on_files += &format!("Found no result in {}\n", display_path(file));
+        }
+        if let count @ 1.. = results.iter().filter(|result| result.stamp.is_none()).count() {
+            self.notes_on_files += &format!(
+                "Found {} without a code in {}. Such results may be cut off or repeated.\n",
+                format_count(count, "result", "results"),
+                display_path(file)
+            );
         }
         if let Some(encoding) = legacy_encoding {
             self.notes_on_files += &format!(
