@@ -344,6 +344,20 @@ fn email_that_is_nested_too_deeply_is_refused_and_the_other_files_count() {
 }
 
 #[test]
+fn deep_nesting_is_refused_however_the_type_is_spaced_and_in_a_mailbox_too() {
+    let types = ["message /rfc822", "MESSAGE\t/ rfc822", "message\n /rfc822"];
+    for (name, kind) in ["nested.eml", "nested.mbox"].into_iter().cartesian_product(types) {
+        let dir = tempdir().unwrap();
+        let nested = format!("Content-Type: {kind}\n\n").repeat(100_000);
+        write(dir.path(), name, format!("{nested}Subject: x\n\nb/1, skipped: T\n"));
+        write(dir.path(), "ann.txt", "a/1, skipped: T");
+        let output = paxoscope(dir.path(), &["tally", "."]);
+        assert!(output.err.contains("emails are nested too deeply"), "{kind}: {output:?}");
+        assert!(output.out.contains("Counted 1 result in"), "{kind}: {output:?}");
+    }
+}
+
+#[test]
 fn answer_has_one_row_whatever_its_encoding() {
     let line = |answer: &[u8]| {
         [b"a/1, wrong on the first try: Who? (answered: ", answer, b") [v427352]\n"].concat()

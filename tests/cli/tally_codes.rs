@@ -151,6 +151,36 @@ fn note_names_each_file_with_results_that_have_no_code() {
 }
 
 #[test]
+fn mailbox_counts_like_its_emails() {
+    let email = |text: String| {
+        // Wrap each line in the middle of a word, as quoted-printable may.
+        let encoded = text.replace("first", "fir=\nst").replace("w/", "w=\n/");
+        let part = |kind| {
+            format!(
+                "--b\nContent-Type: text/{kind}\nContent-Transfer-Encoding: quoted-printable\n\n\
+                 >From my notes:\n{encoded}\n"
+            )
+        };
+        let parts = part("plain") + &part("html");
+        format!("Content-Type: multipart/alternative; boundary=b\n\n{parts}--b--\n\n")
+    };
+    let results = [(1, "right"), (2, "wrong"), (3, "wrong")]
+        .map(|(student, outcome)| result(student, 3, outcome, OLD_KEY));
+    let expected = tally(&[("all.txt", results.concat())]);
+    let separator = "From ann@example.edu Sun Jan  3 13:12:05 2027\n";
+    let mailbox = results.map(|text| format!("{separator}{}", email(text))).concat();
+    for (name, text) in [
+        ("inbox.mbox", mailbox.clone()),
+        ("mbox", mailbox.replace('\n', "\r\n")),
+        ("INBOX.MBOX", format!("\u{feff}{mailbox}")),
+        (".mbox", format!("\n{mailbox}")),
+        ("MBOX", mailbox.replacen(separator, "", 1)),
+    ] {
+        assert_eq!(tally(&[(name, text)]), expected, "{name}");
+    }
+}
+
+#[test]
 fn line_with_the_code_survives_what_the_other_lines_survive() {
     let (earlier, later) = (result(1, 3, "wrong", OLD_KEY), result(1, 9, "right", NEW_KEY));
     let changes: [fn(&str) -> String; 8] = [

@@ -14,7 +14,7 @@ use crate::engine::syntax::FileError;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// Text, CSV, HTML or .eml files, or folders of them; `-` reads standard input
+    /// Text, CSV, HTML, .eml or .mbox files, or folders of them; `-` reads standard input
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
 }

@@ -1,9 +1,11 @@
 //! Reads the results in a file that a student has handed in, or that a form has exported.
 
+use std::io::Read;
 use std::path::Path;
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use itertools::Itertools;
+use mail_parser::mailbox::mbox::{self, MessageIterator};
 use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders, PartType};
 
 use super::parse::{DistinctLines, StudentResult, results_in};
@@ -30,13 +32,22 @@ impl Submission {
     pub(super) fn read(path: &Path, lines: &mut DistinctLines) -> Result<Self, FileError> {
         let bytes = read_bytes(path)?;
         let refusal = |message: &str| FileError::new(&display_path(path), None, message);
+        let too_deep =
+            || refusal(&format!("emails are nested too deeply: the limit is {MAX_EMAIL_DEPTH}"));
         if is_name_of_email(path) {
             if is_nested_too_deeply(&bytes) {
-                let message =
-                    format!("emails are nested too deeply: the limit is {MAX_EMAIL_DEPTH}");
-                return Err(refusal(&message));
+                return Err(too_deep());
             }
             return Ok(Self::from_email(parse_email(&bytes), lines));
+        }
+        if is_name_of_mailbox(path) {
+            // Check every email first, so that a refused file adds nothing to `lines`.
+            if emails_in_mailbox(&bytes).any(|email| is_nested_too_deeply(&email)) {
+                return Err(too_deep());
+            }
+            return Ok(emails_in_mailbox(&bytes)
+                .map(|email| Self::from_email(parse_email(&email), lines))
+                .fold(Self::default(), Self::joined_with));
         }
         if bytes.contains(&0) && str::from_utf8(&bytes).is_err() {
             return Err(refusal("this is not a text file; unpack it, or save it as CSV or text"));
@@ -93,6 +104,18 @@ fn is_name_of_email(name: &Path) -> bool {
     lowercase_extension(name).is_some_and(|extension| extension == "eml")
 }
 
+/// Returns `true` for a name such as `inbox.mbox`, and for the `mbox` that Apple Mail exports.
+fn is_name_of_mailbox(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    name.rsplit('.').next().is_some_and(|last_part| last_part.eq_ignore_ascii_case("mbox"))
+}
+
+fn emails_in_mailbox(bytes: &[u8]) -> impl Iterator<Item = Vec<u8>> {
+    // Begin with a separator, because the reader skips any text before the first one.
+    let emails = MessageIterator::new(b"From \n".chain(bytes));
+    emails.map_while(Result::ok).map(mbox::Message::unwrap_contents)
+}
+
 fn parse_email(bytes: &[u8]) -> Message<'_> {
     MessageParser::default().parse(bytes).unwrap_or_default()
 }
@@ -104,7 +127,7 @@ fn parse_email(bytes: &[u8]) -> Message<'_> {
 fn is_nested_too_deeply(email: &[u8]) -> bool {
     let attached_emails = |mut bytes: Vec<u8>| {
         let lowercase = bytes.to_ascii_lowercase();
-        for word in ["message/", "digest"] {
+        for word in ["message", "digest"] {
             for start in lowercase.windows(word.len()).positions(|text| text == word.as_bytes()) {
                 bytes[start] = b'x';
             }
