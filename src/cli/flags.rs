@@ -117,6 +117,7 @@ impl DisplayFlags {
             no_animation: self.no_animation,
             mouse_enabled: self.mouse,
             is_in_browser: false,
+            is_in_line_mode: self.is_plain(),
             window_id,
             random_seed,
             working_dir: env::current_dir().unwrap_or_default(),

@@ -32,6 +32,8 @@ pub struct LaunchSettings {
     pub mouse_enabled: bool,
     /// Whether the app runs in a web page, which has no way to quit.
     pub is_in_browser: bool,
+    /// Whether the app runs in line mode, where Ctrl-C ends the program without printing a result.
+    pub is_in_line_mode: bool,
     /// A prefix for the file names of saved runs. It is unique to this window, that is, to this
     /// running instance of Paxoscope.
     pub window_id: String,
@@ -47,15 +49,21 @@ pub struct LaunchSettings {
 
 impl LaunchSettings {
     /// Returns the sentence that says how to hand in the result of `lesson`.
-    fn how_to_hand_in(&self, lesson: &Lesson, is_saved: bool) -> &'static str {
+    fn how_to_hand_in(&self, lesson: &Lesson, is_saved: bool) -> String {
+        let quit = if self.is_in_line_mode { "type `quit`" } else { "quit" };
         if self.is_in_browser {
-            "To hand in this result, press “Copy result” and send it to your lecturer."
+            "To hand in this result, press “Copy result” and send it to your lecturer.".to_owned()
         } else if !is_saved {
-            "This result isn't saved. To hand it in, quit and copy what Paxoscope prints."
+            format!(
+                "This result isn't saved. To hand it in, {quit} and copy what Paxoscope prints."
+            )
         } else if self.unlisted_lesson_files.contains(&lesson.file) {
-            "To hand in this result, quit Paxoscope and copy what it prints."
+            let quit = if self.is_in_line_mode { quit } else { "quit Paxoscope" };
+            format!("To hand in this result, {quit} and copy what it prints.")
         } else {
-            "To hand in this result, quit, run `paxoscope lesson`, and copy it from there."
+            format!(
+                "To hand in this result, {quit}, run `paxoscope lesson`, and copy it from there."
+            )
         }
     }
 }

@@ -48,7 +48,7 @@ fn result_screen_says_where_its_result_is_printed() {
     let own_file = dir.path().join("own.ron");
     fs::write(&own_file, LESSON).unwrap();
     let output = run(&["--plain", "lesson", "own.ron"]);
-    assert!(output.contains("quit Paxoscope and copy what it prints"), "{output}");
+    assert!(output.contains("type `quit` and copy what it prints"), "{output}");
     assert!(output.contains("own/1, skipped"), "{output}");
 
     // A lesson file in the data directory is listed, just like a built-in lesson.
@@ -57,7 +57,7 @@ fn result_screen_says_where_its_result_is_printed() {
     fs::rename(own_file, lessons.join("own.ron")).unwrap();
     for page in ["own/1", "roles/4"] {
         let output = run(&["--plain", "lesson", page]);
-        assert!(output.contains("quit, run `paxoscope lesson`"), "{output}");
+        assert!(output.contains("type `quit`, run `paxoscope lesson`"), "{output}");
         assert!(!output.contains(&format!("{page}, skipped")), "{output}");
         let list = run(&["lesson"]);
         assert!(list.contains(&format!("{page}, skipped")), "{list}");
@@ -75,7 +75,7 @@ fn result_that_cannot_be_saved_is_printed_on_quitting() {
         fs::write(dir.path().join(".data"), "not a directory").unwrap();
         let input = b"3\nend\nquit\nquit\n";
         let output = with_stdin(dir.path(), &["--plain", "lesson", page], input).out;
-        let advice = "This result isn't saved. To hand it in, quit and copy what Paxoscope prints.";
+        let advice = "isn't saved. To hand it in, type `quit` and copy what Paxoscope prints.";
         assert!(output.contains(advice), "{output}");
         assert_eq!(output.matches(line).count(), 1, "{output}");
     }
