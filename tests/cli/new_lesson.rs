@@ -415,3 +415,58 @@ fn caption_that_is_too_long_for_a_page_is_reported_with_its_step() {
         assert!(error.contains("the caption of step 2 is too long"), "{error}");
     }
 }
+
+const LESSON_WITH_NOTES: &str = r#"// PRIVATE comment
+Lesson(format: 1, id: "quiz", title: "Quiz", pages: [
+    Page(title: "Draft", hidden: true, say: "PRIVATE draft", setup: ["elect L0"]),
+    Page(title: "Who?", notes: "PRIVATE note", kind: Question(ask: "Who is a candidate?",
+        position: 1, right: (text: "L0", why: "Yes."), wrong: [(text: "L1", why: "No.")])),
+])"#;
+
+fn copy_for_students(dir: &Path, file: &str, from: &str) -> ProcessOutput {
+    paxoscope(dir, &["new-lesson", file, "--from", from, "--for-students"])
+}
+
+#[test]
+fn copy_for_students_has_nothing_private_and_plays_like_its_source() {
+    let from_windows = format!("\u{feff}{}", LESSON_WITH_NOTES.replace('\n', "\r\n"));
+    for source in [LESSON_WITH_NOTES, &from_windows.replace("    ", "\t")] {
+        let dir = tempdir().unwrap();
+        fs::write(dir.path().join("quiz.RON"), source).unwrap();
+        assert_eq!(copy_for_students(dir.path(), "copy.ron", "quiz.RON").code, Some(0));
+        let printed = copy_for_students(dir.path(), "-", "quiz.RON").out;
+        let play = |text: &str| {
+            let student = tempdir().unwrap();
+            fs::write(student.path().join("a.ron"), text).unwrap();
+            let output = with_stdin(student.path(), &["--plain", "lesson", "a.ron"], b"2\nend\n");
+            output.out.rsplit_once("\nResult ").expect(text).0.to_owned()
+        };
+        assert!(play(source).contains("\nquiz/2, wrong on the first try"));
+        for copy in [fs::read_to_string(dir.path().join("copy.ron")).unwrap(), printed] {
+            assert!(!copy.contains("PRIVATE"), "{copy}");
+            assert_eq!(play(&copy), play(source));
+        }
+    }
+}
+
+#[test]
+fn copy_for_students_replaces_no_file_and_needs_a_lesson_that_can_be_shared() {
+    let dir = tempdir().unwrap();
+    let with_comment = LESSON_WITH_NOTES.replace("Yes.", r"Yes.\n\n[//]: # (PRIVATE)");
+    let run = r#"Scenario(format: 1, actions: ["elect L0"])"#;
+    for (name, text) in [("quiz.ron", LESSON_WITH_NOTES), ("c.ron", &with_comment), ("r.ron", run)]
+    {
+        fs::write(dir.path().join(name), text).unwrap();
+    }
+    for (output, reason) in [
+        (copy_for_students(dir.path(), "quiz.ron", "quiz.ron"), "already exists"),
+        (copy_for_students(dir.path(), "copy.ron", "c.ron"), "Markdown comment"),
+        (copy_for_students(dir.path(), "copy.ron", "r.ron"), "r.ron is a run"),
+        (copy_for_students(dir.path(), "copy.ron", "roles"), "`roles` is built in"),
+        (paxoscope(dir.path(), &["new-lesson", "copy.ron", "--for-students"]), "--from"),
+    ] {
+        assert!(output.code == Some(2) && output.err.contains(reason), "{output:?}");
+    }
+    assert_eq!(fs::read_to_string(dir.path().join("quiz.ron")).unwrap(), LESSON_WITH_NOTES);
+    assert!(!dir.path().join("copy.ron").exists());
+}

@@ -1,5 +1,8 @@
-//! `paxoscope new-lesson`: creates a lesson file from a template, another lesson or a run.
+//! `paxoscope new-lesson`: creates a lesson file from a template, another lesson or a run. It can
+//! also write a lesson's copy for students.
 
+use std::io;
+use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -8,11 +11,11 @@ use itertools::Itertools;
 use super::check::{LESSON_TEMPLATE, check_lesson_fits_screen};
 use crate::cli::error::CliError;
 use crate::cli::file_io::write_new_file;
-use crate::cli::output::print_to_stderr;
+use crate::cli::output::{print, print_to_stderr};
 use crate::cli::{file_io, load, storage};
 use crate::engine::syntax::FieldPath;
-use crate::lesson::format::Lesson;
-use crate::lesson::{Recording, validated_frames};
+use crate::lesson::format::{Lesson, source_for_students};
+use crate::lesson::{Recording, built_in_lessons, validated_frames};
 use crate::tui::app::{DEFAULT_RUN_TITLE, Session};
 
 /// The name of a lesson that is written to standard output.
@@ -29,9 +32,47 @@ pub(crate) struct Args {
     /// or a lesson to copy, such as `slides` [default: a commented template]
     #[arg(long, value_name = "RUN.ron|LESSON", verbatim_doc_comment)]
     from: Option<String>,
+    /// Make the copy that you hand to your students: keep the lesson's id, and leave
+    /// out its comments, its speaker notes and the text of its hidden pages
+    #[arg(long, requires = "from", verbatim_doc_comment)]
+    for_students: bool,
 }
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
+    match &args.from {
+        Some(from) if args.for_students => write_copy_for_students(from, &args.file)?,
+        Some(_) | None => write_new_lesson(args)?,
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Writes the [copy for students](source_for_students) of the lesson `from` to `file`.
+fn write_copy_for_students(from: &str, file: &Path) -> Result<(), CliError> {
+    let session = load::load_run_or_lesson(from)?;
+    let Some(lesson) = session.frame().map(|frame| &frame.lesson) else {
+        let name = file_io::display_path(Path::new(from));
+        return Err(CliError::Usage(format!("--for-students needs a lesson, but {name} is a run")));
+    };
+    // Refuse a built-in lesson, because its copy would open under another id.
+    if built_in_lessons().contains(lesson) {
+        let message = format!("`{}` is built in, so your students already have it", lesson.id);
+        return Err(CliError::Usage(message));
+    }
+    let text = source_for_students(lesson).map_err(|error| CliError::Usage(error.to_string()))?;
+    if !file_io::is_stdio(file) {
+        write_new_file(file, &text)?;
+        let name = file_io::display_path(file);
+        print_to_stderr(&format!("Created {name}, a copy without your notes. Post that file."));
+    } else if io::stdout().is_terminal() {
+        print(&text)?;
+    } else {
+        // Write the copy directly, because `print` would escape its tabs and carriage returns.
+        io::stdout().write_all(text.as_bytes())?;
+    }
+    Ok(())
+}
+
+fn write_new_lesson(args: &Args) -> Result<(), CliError> {
     let name = match args.file.file_stem() {
         Some(stem) if !file_io::is_stdio(&args.file) => file_io::display_path(Path::new(stem)),
         Some(_) | None => DEFAULT_NAME.to_owned(),
@@ -54,7 +95,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
         let argument = file_io::quote_path_for_shell(&args.file);
         print_to_stderr(&format!("Created {name}. Present it with `paxoscope slides {argument}`."));
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// Returns a new lesson id, which consists of the words of `name` and a random suffix that makes it

@@ -1,5 +1,5 @@
 //! Removes the private parts of a lesson's source before it is shared, because students can extract
-//! the source from a link.
+//! the source from a link, or read it in a file.
 
 use super::lesson::Lesson;
 use super::markdown::first_link_definition;
@@ -37,8 +37,8 @@ pub enum PrivatePartsRemain {
     /// comments that way, as in `[//]: # (…)`. The error doesn't quote it, because a student may be
     /// reading.
     #[error(
-        "Can't share this lesson, because a link would reveal a Markdown comment in the text that \
-         starts on line {0} of its file. Delete the comment, or move it to the page's `notes`."
+        "Can't share this lesson, because students could read a Markdown comment in the text \
+         that starts on line {0} of its file. Delete the comment, or move it to the page's `notes`."
     )]
     LinkDefinition(usize),
 }
