@@ -110,7 +110,8 @@ function clickEvent(event) {
   const area = clickedArea(event)
   if (area) return isDrag(event) ? undefined : { click: area.target }
   const button = event.target.closest("button")
-  if (button === ui.home || button === ui.share) return button.id
+  if (button === ui.home) return "home"
+  if (button === ui.share) return location.protocol === "file:" ? "shareFromDisk" : "share"
   const { key, target } = button?.dataset ?? {}
   if (key) return { key }
   return target && { click: Number(target) }

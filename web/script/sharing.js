@@ -45,7 +45,6 @@ function download({ name, text }) {
 }
 
 function share({ fragment, notice }) {
-  if (location.protocol === "file:") return notify("Links work only when this page is on a web server.")
   const url = urlWith(fragment)
   const copyLink = () => copy(url, notice)
   if (!coarsePointer.matches || !navigator.share) return copyLink()

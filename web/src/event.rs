@@ -42,6 +42,9 @@ pub enum Event {
     Home,
     /// The user asked for a link to what is on screen.
     Share,
+    /// The user asked to share what is on screen, but the page isn't on a web server. A link to it
+    /// would work for nobody else.
+    ShareFromDisk,
     /// The tab is being hidden, and may be closed without further warning.
     #[serde(rename = "hide")]
     TabHidden,
@@ -88,6 +91,7 @@ impl Event {
             | Self::OpenFile { .. }
             | Self::Home
             | Self::Share
+            | Self::ShareFromDisk
             | Self::Notice(_) => EventKind::Input,
             Self::Wheel(_)
             | Self::StoredByOtherTab(_)

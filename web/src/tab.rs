@@ -18,6 +18,7 @@ use paxoscope::tui::app::{
 };
 use serde::Serialize;
 
+use self::sharing::PagePlace;
 pub use self::sharing::SharedLink;
 use crate::claims::{Claims, progress_on_screen};
 use crate::event::{Event, EventKind, Layout, Startup};
@@ -209,7 +210,8 @@ impl Tab {
             Event::TextFieldChanged(text) => self.app.set_input_text(&text),
             Event::Paste(text) => return Ok(self.app.paste(&text)),
             Event::Home => self.go_home(),
-            Event::Share => self.share()?,
+            Event::Share => self.share(PagePlace::WebServer)?,
+            Event::ShareFromDisk => self.share(PagePlace::Disk)?,
             Event::StoredByOtherTab(changes) => self.receive(changes),
             Event::Claims(codes) => self.claims = Claims::new(&codes),
             Event::MergeBackups => self.merge_backups(),

@@ -2,9 +2,10 @@
 import assert from "node:assert/strict"
 import { readFileSync } from "node:fs"
 import { test } from "node:test"
+import { pathToFileURL } from "node:url"
 import { inflateRawSync } from "node:zlib"
 import { DESKTOP, LAPTOP, PHONE, dropLesson, gridText, open, paste, press, share, site, tap, waitForText } from "./chromium.mjs"
-import { LESSON } from "./common.mjs"
+import { LESSON, PAGE_FILE } from "./common.mjs"
 
 for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
   test(`${name}: an author can share a lesson that opens on their own result`, async () => {
@@ -35,6 +36,32 @@ test("a link holds nothing private, and the lesson that it adds can be removed",
   await tap(student, "Lessons")
   await waitForText(student, "Main course", "#text")
   assert.doesNotMatch(await student.innerText("#text"), /Week 5/)
+})
+
+// Clicks Share, and returns the text of the file that is downloaded.
+async function sharedFile(page) {
+  const [download] = await Promise.all([page.waitForEvent("download"), page.click("#share")])
+  await waitForText(page, "downloaded")
+  return readFileSync(await download.path(), "utf8")
+}
+
+test("from disk, Share downloads what a link to a lesson would hold", async () => {
+  const [onDisk, onServer] = [await open(pathToFileURL(PAGE_FILE)), await open("")]
+  const source = readFileSync(new URL("private-parts.ron", import.meta.url), "utf8")
+  for (const page of [onDisk, onServer]) await dropLesson(page, source, "must promise?")
+  const copy = await sharedFile(onDisk)
+  assert.doesNotMatch(copy, /PRIVATE/)
+  assert.equal(copy, inflateRawSync(Buffer.from((await share(onServer)).split(",")[1], "base64url")).toString())
+})
+
+test("from disk, Share downloads a run, and says that a built-in lesson needs no file", async () => {
+  const page = await open(`${pathToFileURL(PAGE_FILE)}#sandbox`)
+  await press(page, "c", "A", "1")
+  await dropLesson(await open(""), await sharedFile(page), "A1 crashes")
+  await page.goto(`${pathToFileURL(PAGE_FILE)}#roles/2`)
+  await waitForText(page, "2 of")
+  await page.click("#share")
+  await waitForText(page, "is built in", "#description")
 })
 
 test("a link to an answer of the FAQ leaves the home screen as it was", async () => {

@@ -1,4 +1,4 @@
-//! The Share button, which makes a link to what is on screen.
+//! The Share button, which makes a link to what is on screen, or downloads it as a file.
 
 use std::error::Error;
 
@@ -19,40 +19,60 @@ pub struct SharedLink {
     pub notice: &'static str,
 }
 
+/// Where the browser has loaded the page from.
+#[derive(Clone, Copy)]
+pub(super) enum PagePlace {
+    WebServer,
+    Disk,
+}
+
+impl PagePlace {
+    /// Returns the fragment of `link`, or the reason why there can be no link to this `subject`.
+    fn fragment(self, link: &Link, max_bytes: usize, subject: &str) -> Result<String, String> {
+        match self {
+            Self::WebServer => link
+                .to_fragment_if_fits(max_bytes)
+                .ok_or_else(|| format!("This {subject} is too long for a link")),
+            Self::Disk => Err("Links need a web server".to_owned()),
+        }
+    }
+}
+
 impl Tab {
-    /// Creates a link to what is on screen, and stores it in the response. If a run or a lesson is
-    /// too long for a link, it is downloaded as a file instead.
-    pub(super) fn share(&mut self) -> Result<(), Box<dyn Error>> {
+    /// Creates a link to what is on screen, and stores it in the response. A run or a custom lesson
+    /// is downloaded as a file instead if it is too long for a link, or if the page is on a disk.
+    pub(super) fn share(&mut self, place: PagePlace) -> Result<(), Box<dyn Error>> {
         let session =
             self.app.session().ok_or("First open the lesson or the run that you want to share.")?;
         let lesson = session.frame().map(|frame| &frame.lesson);
         if let Some(lesson) = lesson.filter(|lesson| !built_in_lessons().contains(lesson)) {
             let text = source_for_students(lesson)?;
-            let Some(fragment) =
-                Link::File(text.clone()).to_fragment_if_fits(MAX_LESSON_LINK_BYTES)
-            else {
-                let name = format!("{}-for-students.ron", lesson.id);
-                self.response.download = Some(Download { name, text });
-                return Err(
-                    "This lesson is too long for a link, so a copy without your notes was \
-                    downloaded. Send your students that file."
-                        .into(),
-                );
-            };
+            let link = Link::File(text.clone());
+            let fragment =
+                place.fragment(&link, MAX_LESSON_LINK_BYTES, "lesson").map_err(|reason| {
+                    let name = format!("{}-for-students.ron", lesson.id);
+                    self.response.download = Some(Download { name, text });
+                    format!(
+                        "{reason}, so a copy without your notes was downloaded. Send your students \
+                     that file."
+                    )
+                })?;
             let notice = "Copied a link that contains this lesson, but no result.";
             self.response.link = Some(SharedLink { fragment, notice });
             return Ok(());
         }
         let link = link_to(session);
-        let Some(fragment) = link.to_fragment_if_fits(MAX_RUN_LINK_BYTES) else {
-            let (name, text) = ("run.ron".to_owned(), session.to_scenario().to_ron());
-            self.response.download = Some(Download { name, text });
-            return Err("This run is too long for a link, so it was downloaded as a file.".into());
-        };
         let notice = match link {
             Link::Lesson { .. } => "Copied a link to this page.",
             Link::Sandbox | Link::TimedSandbox | Link::File(_) => "Copied a link to this step.",
         };
+        let fragment = place.fragment(&link, MAX_RUN_LINK_BYTES, "run").map_err(|reason| {
+            let Link::File(text) = link else {
+                return format!("{reason}. This lesson is built in, so it needs no file.");
+            };
+            self.response.download = Some(Download { name: "run.ron".to_owned(), text });
+            format!("{reason}, so the run was downloaded as a file.")
+        })?;
         self.response.link = Some(SharedLink { fragment, notice });
         Ok(())
     }
