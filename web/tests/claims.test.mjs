@@ -2,7 +2,7 @@
 // through web/test-browser.sh.
 import assert from "node:assert/strict"
 import { test } from "node:test"
-import { PHONE, gridText, open, openBeside, paste, press, site, tap, waitForText } from "./chromium.mjs"
+import { DESKTOP, PHONE, PHONE_LANDSCAPE, TABLET, gridText, open, openBeside, paste, positionOf, press, site, tap, waitForText } from "./chromium.mjs"
 
 const QUESTION = "Is this your work? 1 of 5 exercises finished"
 
@@ -51,7 +51,7 @@ test("after a logout, the lesson asks whose the work is until it gets an answer"
 
   const page = await visit(first, "#roles")
   await waitForQuestion(page)
-  await press(page, "Enter")
+  await press(page, "y")
   assert.equal(await copiedCode(page), code)
   assert.doesNotMatch(await gridText(await visit(first, "#roles")), /Is this your work/)
 })
@@ -63,13 +63,45 @@ test("the next student erases the work, and gets another code", async () => {
   await logOut(first)
   const page = await visit(first, "#roles")
   await waitForQuestion(page)
-  await press(page, "ArrowDown", "Enter", "y")
+  await press(page, "n", "y")
   await page.goto(`${site.url}#roles/8`)
   await waitForText(page, "8 of")
   await press(page, "1", "End")
   assert.match(await gridText(page), /Page 6, skipped/)
   assert.notEqual(await copiedCode(page), code)
 })
+
+test("holding Enter on Continue doesn't claim the work", async () => {
+  const page = await resultAfterAnswer()
+  await logOut(page)
+  const next = await visit(page, "")
+  await waitForText(next, "Continue")
+  for (let count = 0; count < 5; count++) await next.keyboard.down("Enter")
+  assert.match(await gridText(next), /Is this your work[^]*Roles and messages[^]*Press y/)
+})
+
+for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE, "sideways phone": PHONE_LANDSCAPE, tablet: TABLET })) {
+  test(`${name}: a second tap on the spot of "No" doesn't erase the work`, async () => {
+    const page = await resultAfterAnswer(device)
+    await logOut(page)
+    await waitForQuestion(page)
+    async function spotOfNo(share) {
+      if (device === DESKTOP) return positionOf(page, "No, someone")
+      const { x, y, height } = await page.locator("#text button", { hasText: "No, someone" }).boundingBox()
+      return [x + 40, y + share * height]
+    }
+    // A refused key shows a notice, which moves the rows.
+    for (const [keys, share] of [[[], 0.05], [[], 0.95], [["x"], 0.05], [["x"], 0.95]]) {
+      await press(page, ...keys)
+      const spot = await spotOfNo(share)
+      await page.mouse.click(...spot)
+      await waitForText(page, "Erase the answers", "#description")
+      await page.mouse.click(...spot)
+      assert.match(await page.evaluate(() => localStorage.getItem("paxoscope/1/progress/roles")), /Picked/)
+      if ((await page.textContent("#description")).includes("Erase the answers")) await press(page, "Escape")
+    }
+  })
+}
 
 test("a tab that stays open during a logout asks too, and stops when another tab has the answer", async () => {
   const page = await resultAfterAnswer(PHONE)

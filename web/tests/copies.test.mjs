@@ -32,7 +32,7 @@ async function answer(page, number) {
 
 // If the lesson asks whose the work is, as it does after a logout, says that it is the user's.
 async function claimWork(page) {
-  if ((await gridText(page)).includes("Is this your work?")) await press(page, "Enter")
+  if ((await gridText(page)).includes("Is this your work?")) await press(page, "y")
 }
 
 // Returns the numbers of the pages that count as answered in a new tab.
@@ -155,7 +155,7 @@ test("going Back after a logout erases nothing", async () => {
   await page.goto(`${site.url}logout`)
   await page.evaluate(() => history.go(-3))
   await waitForText(page, "Is this your work?")
-  await press(page, "Enter", "PageDown")
+  await press(page, "y", "PageDown")
   assert.deepEqual(await answeredPages(page), [6])
 })
 
@@ -175,7 +175,7 @@ for (const [fault, prepare] of Object.entries(BROKEN_DATABASES)) {
     assert.match((await storedEntries(page))[PROGRESS], /Picked/)
     await logOut(page)
     await waitForText(page, "not saved")
-    await press(page, "Enter", "End")
+    await press(page, "y", "End")
     assert.doesNotMatch(await gridText(page), /not saved/)
     assert.deepEqual(await answeredPages(page), [6])
   })
@@ -240,7 +240,7 @@ test("copies that come after the page has started are merged", async () => {
   await slow.evaluate(() => finishOpening())
   // The copies may be another student's, although this student has begun with a blank lesson.
   await waitForText(slow, "Is this your work? 2 of")
-  await press(slow, "Enter")
+  await press(slow, "y")
   await waitForText(slow, /Page 6, \w+ on the first try.*Page 8, \w+ on the first try/)
 })
 

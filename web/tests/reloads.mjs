@@ -63,7 +63,7 @@ function storeAndFillUp({ entries, run }) {
 
 // Declares the tests. `openTab` returns the home screen in a browser whose storage is empty, as an
 // object with the methods `goTo(fragment)`, `reload()`, `type(text)`, `pressEnd()`,
-// `pressEnter()`, `evaluate(function, argument)` and `waitForText(text)`.
+// `evaluate(function, argument)` and `waitForText(text)`.
 export function testReloads(browserName, openTab) {
   const storageOf = tab => tab.evaluate(() => Object.fromEntries(Object.entries(localStorage)))
 
@@ -96,7 +96,7 @@ export function testReloads(browserName, openTab) {
       await tab.goTo(fragment)
       if (isFirstVisit) {
         await tab.waitForText("Is this your work?")
-        await tab.pressEnter()
+        await tab.type("y")
       }
       await tab.pressEnd()
       for (const outcome of outcomes) await tab.waitForText(outcome)

@@ -13,7 +13,6 @@ testReloads("Chromium", async () => {
     reload: () => page.reload().then(waitForStart),
     type: text => page.keyboard.type(text),
     pressEnd: () => press(page, "End"),
-    pressEnter: () => press(page, "Enter"),
     evaluate: (script, argument) => page.evaluate(script, argument),
     waitForText: text => waitForText(page, text, "#description"),
   }

@@ -9,9 +9,11 @@ mod accessors;
 mod events;
 mod front_end;
 mod update;
+mod whose_work;
 
 use std::path::PathBuf;
 
+use self::whose_work::WorkQuestion;
 use super::animation::Animator;
 use super::home::Home;
 use super::input::{InputDevice, TypoGuard};
@@ -81,6 +83,7 @@ pub struct App {
     workspace: Workspace,
     home: Home,
     overlays: OverlayHost,
+    work_question: WorkQuestion,
     panel: PanelState,
     notice: Notice,
     animator: Animator,

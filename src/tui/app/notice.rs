@@ -7,6 +7,8 @@
 //! The text of a notice is drawn with the status lines below the cluster, or in the footer of an
 //! open menu. If the notice also has a vote grid, that grid is shown in a popup.
 
+use itertools::{Itertools, chain};
+
 use super::input::Key;
 use crate::engine::narration::VoteGrid;
 
@@ -14,6 +16,8 @@ use crate::engine::narration::VoteGrid;
 #[derive(Default)]
 pub(crate) struct Notice {
     text: Option<String>,
+    /// The beginning of `text`, if that warns about the file that has just been opened.
+    warning: Option<String>,
     /// The grid of the votes that were asked about. Only the model checker's "No" to a `reach`
     /// question can have one.
     unreachable_votes: Option<VoteGrid>,
@@ -36,6 +40,17 @@ impl Notice {
 
     pub(super) fn with_unreachable_votes(text: String, votes: Option<VoteGrid>) -> Self {
         Self { unreachable_votes: votes, ..Self::new(text) }
+    }
+
+    /// Returns a notice that has `warning` in front of this notice's text.
+    pub(super) fn after_warning(&self, warning: String) -> Self {
+        let text = chain([warning.as_str()], self.text()).join(" ");
+        Self { warning: Some(warning), ..Self::new(text) }
+    }
+
+    /// Returns the part of the text that was added with [`Self::after_warning`].
+    pub(super) fn warning(&self) -> Option<&str> {
+        self.warning.as_deref()
     }
 
     pub(super) const fn unreachable_votes(&self) -> Option<&VoteGrid> {

@@ -77,7 +77,12 @@ pub(super) fn draw_popup(app: &App, backdrop: Rect, buf: &mut Buffer, clicks: &m
     let height = list_size.height.saturating_add(filter_height + footer_height);
     let size = popup::size_around(Size { height, ..list_size });
     let max_height = backdrop.height - MIN_ROWS_AROUND_POPUP;
-    let area = backdrop.centered(Max(size.width), Max(size.height.min(max_height)));
+    let mut area = backdrop.centered(Max(size.width), Max(size.height.min(max_height)));
+    // A footer must not move the rows of a required choice up. A second click on the same spot
+    // could otherwise hit the first row of the confirmation that follows.
+    if matches!(overlay, Overlay::Picker(picker) if picker.is_choice_required()) {
+        area.y = (area.y + footer_height.div_ceil(2)).min(backdrop.bottom() - area.height);
+    }
 
     let contents = popup::draw_frame(&list.title, area, backdrop, buf, clicks);
     // A click outside a popup closes the popup. The options menu is the exception, because closing
@@ -160,7 +165,7 @@ pub(super) fn draw_for_touch_screen(
 #[derive(Default)]
 pub(super) struct PlainTextMenu {
     pub(super) title: String,
-    /// A sentence that says which row is selected, or that the list is empty.
+    /// A sentence that says which row is selected, or that none is.
     pub(super) selection: String,
     /// All headings and rows, neither scrolled nor truncated.
     pub(super) rows: Vec<String>,
@@ -231,7 +236,7 @@ fn options_list(menu: &OptionsMenu, device: InputDevice) -> GroupedList {
     GroupedList {
         title: "Options".to_owned(),
         rows: rows.collect(),
-        selected: menu.selected(),
+        selected: Some(menu.selected()),
         groups_per_column: None,
     }
 }
@@ -240,7 +245,7 @@ fn options_list(menu: &OptionsMenu, device: InputDevice) -> GroupedList {
 struct GroupedList {
     title: String,
     rows: Vec<ListRow>,
-    selected: usize,
+    selected: Option<usize>,
     /// `None` for a single column.
     groups_per_column: Option<usize>,
 }
@@ -275,8 +280,8 @@ impl GroupedList {
     /// Draws a position such as `1 of 36` at the end of `title_row`, if the list is taller than
     /// `visible_rows`.
     fn draw_position(&self, visible_rows: u16, title_row: Rect, buf: &mut Buffer) {
-        if self.height() > visible_rows {
-            let position = format!(" {} of {} ", self.selected + 1, self.rows.len());
+        if let Some(selected) = self.selected.filter(|_| self.height() > visible_rows) {
+            let position = format!(" {} of {} ", selected + 1, self.rows.len());
             Line::from(Span::styled(position, DIM)).right_aligned().render(title_row, buf);
         }
     }
@@ -298,7 +303,7 @@ impl GroupedList {
     ) {
         let height = usize::from(area.height);
         let selected = items.iter().position(
-            |item| matches!(item, HeadingOrRow::Row(index, _) if *index == self.selected),
+            |item| matches!(item, HeadingOrRow::Row(index, _) if Some(*index) == self.selected),
         );
         let offset = selected
             .unwrap_or(0)
@@ -312,7 +317,7 @@ impl GroupedList {
                         .render(row_area, buf);
                 }
                 HeadingOrRow::Row(index, row) => {
-                    draw_row(row, *index == self.selected, row_area, buf, clicks);
+                    draw_row(row, Some(*index) == self.selected, row_area, buf, clicks);
                 }
             }
         }
@@ -323,10 +328,12 @@ impl GroupedList {
             "" => row.label.clone(),
             value => format!("{}: {value}", row.label),
         };
-        let (number, count) = (self.selected + 1, self.rows.len());
-        let selection = match self.rows.get(self.selected) {
-            Some(row) => format!("Selected, {number} of {count}: {}", row_text(row)),
-            None => "The list is empty.".to_owned(),
+        let selection = match self.selected.map(|index| (index + 1, self.rows.get(index))) {
+            Some((number, Some(row))) => {
+                format!("Selected, {number} of {}: {}", self.rows.len(), row_text(row))
+            }
+            Some((_, None)) => "The list is empty.".to_owned(),
+            None => "Nothing is selected.".to_owned(),
         };
         let lines = self.columns().into_iter().flatten().map(|item| match item {
             HeadingOrRow::Heading(group) => group.to_owned(),
@@ -395,7 +402,7 @@ fn fault_menu_list(menu: &FaultMenu, device: InputDevice) -> GroupedList {
     GroupedList {
         title: "Faults".to_owned(),
         rows: rows.collect(),
-        selected: menu.selected(),
+        selected: Some(menu.selected()),
         groups_per_column: (device == InputDevice::Keyboard).then_some(FAULT_GROUPS_PER_COLUMN),
     }
 }

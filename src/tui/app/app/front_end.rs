@@ -8,19 +8,16 @@ use crate::engine::syntax::FileError;
 use crate::lesson::format::{Lesson, is_lesson_source};
 use crate::tui::app::effect::{Effect, EffectOutcome, FollowUp};
 use crate::tui::app::handlers::{autoplay, save_as};
-use crate::tui::app::input::{AppCommand, InputDevice};
+use crate::tui::app::input::InputDevice;
 use crate::tui::app::library::ContentLibrary;
 use crate::tui::app::notice::Notice;
-use crate::tui::app::overlay::lists::{
-    replace_file_picker, update_run_statuses, whose_work_picker,
-};
-use crate::tui::app::overlay::{Overlay, menus};
+use crate::tui::app::overlay::lists::{replace_file_picker, update_run_statuses};
+use crate::tui::app::overlay::menus;
 use crate::tui::app::panel::{PanelFit, PanelTab};
 use crate::tui::app::save_data::{SaveData, SaveFileKey};
 use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::session::free_play::options::unsafe_settings_reminder;
-use crate::tui::app::session::guide::Guide;
 use crate::tui::app::workspace::Workspace;
 
 impl App {
@@ -82,15 +79,16 @@ impl App {
             return self.open_saved_run(name, text, false);
         }
         let (session, warning) = self.workspace.load_lesson(name, text)?;
-        Ok(self.handle_input(|app| {
-            Ok(match (warning, app.close_all_and_open(session)) {
-                (None, follow_up) => follow_up,
-                (Some(warning), FollowUp::Notice(text)) => FollowUp::Notice(warning + " " + &text),
-                (Some(warning), FollowUp::Nothing | FollowUp::Effect(_)) => {
-                    FollowUp::Notice(warning)
-                }
-            })
-        }))
+        let effects = self.open(session);
+        if let Some(warning) = warning {
+            self.warn(&warning);
+        }
+        Ok(effects)
+    }
+
+    /// Shows `warning` in front of the current notice.
+    pub(super) fn warn(&mut self, warning: &str) {
+        self.notice = self.notice.after_warning(self.with_key_names(warning));
     }
 
     fn close_all_and_open(&mut self, session: Session) -> FollowUp {
@@ -161,33 +159,6 @@ impl App {
     /// not saved until its next change.
     pub fn set_file_removed(&mut self, file: SaveFileKey, is_removed: bool) {
         self.workspace.save_status_mut().set_removed(file, is_removed);
-    }
-
-    /// Sets whether the work in the lesson on screen may be someone else's. While it may, the app
-    /// asks whose it is, and the user can only claim it, erase it or leave.
-    pub fn set_work_in_doubt(&mut self, is_in_doubt: bool) {
-        let is_asking = self.overlay().is_some_and(Overlay::is_choice_required);
-        // The question leads to these overlays, and returns when they close.
-        let is_on_detour = match self.overlay() {
-            Some(Overlay::Picker(picker)) => picker.offers(&AppCommand::EraseLessonWork),
-            overlay => matches!(overlay, Some(Overlay::Help(_))),
-        };
-        if is_asking == is_in_doubt || is_on_detour {
-            return;
-        }
-        self.overlays.close();
-        let lesson = self.session().and_then(Session::frame).map(|frame| &frame.lesson);
-        if let Some(lesson) = lesson.filter(|_| is_in_doubt)
-            && let Some(progress) = self.workspace.library().lesson_progress(lesson)
-        {
-            self.overlays.open(whose_work_picker(lesson, progress));
-            self.notice = Notice::default();
-            // Keep the news of an edit, because the student may leave, and it is told only once.
-            if let Some(news) = self.session().and_then(Session::guide).and_then(Guide::edit_notice)
-            {
-                self.notify(news);
-            }
-        }
     }
 
     /// Tells the user the outcome of an effect. If the outcome requires a decision, such as whether

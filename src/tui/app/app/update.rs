@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::App;
+use super::whose_work::WorkQuestion;
 use crate::engine::sim::Action;
 use crate::lesson::format::Lesson;
 use crate::tui::app::availability::{check_available, check_task_allows};
@@ -10,9 +11,7 @@ use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::effect::{Effect, FollowUp, UpdateResult};
 use crate::tui::app::handlers::{autoplay, interventions, open, options, save_as};
 use crate::tui::app::input::{AppCommand, InputError, Menu, Move, OptionsMenuValues, Targets};
-use crate::tui::app::overlay::lists::{
-    delete_run_picker, erase_lesson_work_picker, remove_lesson_picker, saved_run_picker,
-};
+use crate::tui::app::overlay::lists::{delete_run_picker, remove_lesson_picker, saved_run_picker};
 use crate::tui::app::overlay::{HelpScreen, Overlay, Search, menus};
 use crate::tui::app::panel::{PanelSize, PanelTab};
 use crate::tui::app::session::Session;
@@ -87,7 +86,7 @@ impl App {
             Open(menu) => self.open_menu(menu)?,
             OpenHelp(page) => self.overlays.open(HelpScreen::new(page)),
             ChangeFileName(name) => self.overlays.open(menus::file_name_prompt(&name, workspace)?),
-            AskToEraseLessonWork => self.overlays.open(erase_lesson_work_picker()),
+            AskToEraseLessonWork => self.ask_to_erase_lesson_work(),
             AskToRemoveLesson(lesson) => self.overlays.open(remove_lesson_picker(lesson)),
             AskToDeleteRun(stem) => self.ask_to_delete_run(&stem),
             ReturnToSavedRuns => self.return_to_saved_runs()?,
@@ -203,14 +202,6 @@ impl App {
         search.map_or(Ok(FollowUp::Nothing), |search| self.update(search))
     }
 
-    fn claim_lesson_work(&mut self) -> UpdateResult {
-        // Show the lesson's opening notice, now that the student can act on it.
-        if let Some(notice) = self.workspace.session()?.opening_notice() {
-            self.notify(notice);
-        }
-        Ok(FollowUp::Effect(Effect::ClaimLessonWork))
-    }
-
     fn remove_lesson(&mut self, lesson: Arc<Lesson>) -> UpdateResult {
         self.library_mut().remove_lesson(&lesson.id);
         self.open_menu(Menu::Lessons)?;
@@ -238,5 +229,6 @@ impl App {
         close(&mut self.workspace);
         self.panel.reset_size_and_scroll();
         self.overlays.close();
+        self.work_question = WorkQuestion::Closed;
     }
 }

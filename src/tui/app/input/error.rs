@@ -36,6 +36,8 @@ pub(crate) enum InputError {
     NoRun,
     #[error("Press Esc to close this first.")]
     OverlayIsOpen,
+    #[error("Press y if this work is yours, or n if someone else did it.")]
+    WorkQuestionIsOpen,
     #[error("The arrow keys change the value, Enter applies it, and Esc cancels.")]
     UnknownKeyInOptions,
 

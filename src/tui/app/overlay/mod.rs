@@ -108,10 +108,6 @@ impl Overlay {
             *self = HelpScreen::covering(covered).into();
             return Ok(None);
         }
-        // A student who pages through a lesson with Space must not make the choice by accident.
-        if key == Key::SPACE && self.is_choice_required() {
-            return Ok(None);
-        }
         let command = self.command_for_key(key)?;
         if command == Some(AppCommand::Cancel)
             && let Self::Help(help) = self
@@ -208,7 +204,8 @@ impl Overlay {
             Self::FaultMenu(menu) if menu.rows().is_empty() => (Vec::new(), "close"),
             Self::FaultMenu(_) => (vec![select, confirm("open")], "close"),
             Self::Picker(picker) => {
-                let mut hints = vec![select, confirm(picker.confirm_label())];
+                let enter = confirm(picker.confirm_label());
+                let mut hints = vec![select, enter.available_if(picker.selected().is_some())];
                 hints.extend_from_slice(picker.shortcuts());
                 (hints, if picker.is_choice_required() { "home" } else { "close" })
             }

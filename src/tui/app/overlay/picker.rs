@@ -17,11 +17,11 @@ const MAX_MATCHES_FOR_QUESTION: usize = 8;
 /// An entry is listed for a question only if it scores at least this share of the best score.
 const MIN_SHARE_OF_BEST_SCORE: f32 = 0.4;
 
-/// A list with one selected entry. Typing into its filter selects the best match.
+/// A list with at most one selected entry. Typing into its filter selects the best match.
 #[derive(Default)]
 pub struct Picker {
     title: String,
-    selected: usize,
+    selected: Option<usize>,
     is_paged: bool,
     is_searched_by_question: bool,
     entries: Vec<PickerEntry>,
@@ -193,7 +193,7 @@ impl PickerEntry {
 
 impl Picker {
     pub(crate) fn new(title: impl Into<String>, entries: Vec<PickerEntry>) -> Self {
-        Self { title: title.into(), entries, ..Self::default() }
+        Self { title: title.into(), selected: Some(0), entries, ..Self::default() }
     }
 
     pub(crate) fn with_filtering_enabled(mut self) -> Self {
@@ -210,7 +210,7 @@ impl Picker {
     }
 
     pub(crate) const fn with_selected(mut self, index: usize) -> Self {
-        self.selected = index;
+        self.selected = Some(index);
         self
     }
 
@@ -220,9 +220,19 @@ impl Picker {
         self
     }
 
-    /// Makes the list leave the session below it if it is closed without a choice.
+    /// Makes the list leave the session below it if it is closed without a choice. No entry is
+    /// selected at first, and Space picks none, so that a student who is paging through a lesson
+    /// can't make the choice by accident.
     pub(crate) const fn with_choice_required(mut self) -> Self {
         self.is_choice_required = true;
+        self.selected = None;
+        self
+    }
+
+    /// Reverses a list that has no filter. The same entry stays selected.
+    pub(crate) fn reversed(mut self) -> Self {
+        self.entries.reverse();
+        self.selected = self.selected.and_then(|row| self.entries.len().checked_sub(row + 1));
         self
     }
 
@@ -254,8 +264,9 @@ impl Picker {
         }
     }
 
-    /// Returns the index of the selected entry among [`Self::visible_entries`].
-    pub const fn selected(&self) -> usize {
+    /// Returns the index of the selected entry among [`Self::visible_entries`], or `None` if
+    /// the list [requires a choice](Self::is_choice_required) and the user hasn't selected one.
+    pub const fn selected(&self) -> Option<usize> {
         self.selected
     }
 
@@ -269,11 +280,6 @@ impl Picker {
     /// Returns `true` if the session below can't be used until the user has made a choice.
     pub const fn is_choice_required(&self) -> bool {
         self.is_choice_required
-    }
-
-    /// Returns `true` if one of the entries runs `command`.
-    pub(crate) fn offers(&self, command: &AppCommand) -> bool {
-        self.entries.iter().any(|entry| entry.command.as_ref() == Some(command))
     }
 
     /// Returns `true` if the user types a question into the filter, as in the FAQ.
@@ -295,7 +301,7 @@ impl Picker {
     pub(super) fn position(&self) -> PickerPosition {
         PickerPosition {
             filter: self.filter.as_ref().map_or("", TextInput::text).to_owned(),
-            row: self.selected,
+            row: self.selected.unwrap_or(0),
         }
     }
 
@@ -351,9 +357,9 @@ impl Picker {
         entry.is_folder() && self.open_folder.as_ref() == Some(&entry.label)
     }
 
-    /// Returns the selected entry, or `None` if the list is empty.
+    /// Returns the selected entry, or `None` if the list is empty or nothing is selected.
     pub fn selected_entry(&self) -> Option<&PickerEntry> {
-        self.visible_entries().get(self.selected).copied()
+        self.visible_entries().get(self.selected?).copied()
     }
 
     /// Returns the Markdown that describes the selected entry. In the FAQ, the text begins with the
@@ -371,7 +377,8 @@ impl Picker {
 
     /// Returns the key bar's label for Enter, which says what picking the selected entry does.
     pub(super) fn confirm_label(&self) -> &'static str {
-        self.selected_entry().and_then(|entry| entry.confirm_label).unwrap_or("open")
+        let default = if self.selected.is_some() { "open" } else { "pick" };
+        self.selected_entry().and_then(|entry| entry.confirm_label).unwrap_or(default)
     }
 
     /// Returns `true` if Delete works on some entry.
@@ -379,9 +386,11 @@ impl Picker {
         self.entries.iter().flat_map(|entry| &entry.shortcuts).any(|hint| hint.key == Key::Delete)
     }
 
-    /// Returns the extra keys that work on the selected entry, such as Delete on a saved run.
+    /// Returns the extra keys that work on the selected entry, such as Delete on a saved run. If
+    /// nothing is selected, returns those of the first entry.
     pub(super) fn shortcuts(&self) -> &[KeyHint] {
-        self.selected_entry().map_or(&[], |entry| &entry.shortcuts)
+        let entry = self.visible_entries().get(self.selected.unwrap_or(0)).copied();
+        entry.map_or(&[], |entry| &entry.shortcuts)
     }
 
     pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
@@ -392,30 +401,31 @@ impl Picker {
             return Ok(None);
         }
         let len = self.visible_indices().len();
-        self.selected = match AppCommand::from_key(key) {
-            Some(AppCommand::Move(Move::Up)) => {
-                CycleDirection::Previous.neighbor_index(self.selected, len)
-            }
-            Some(AppCommand::Move(Move::Down)) => {
-                CycleDirection::Next.neighbor_index(self.selected, len)
-            }
+        let (last, row) = (len.saturating_sub(1), self.selected.unwrap_or(0));
+        let neighbor =
+            |direction: CycleDirection| direction.next_selection(self.selected, len).unwrap_or(0);
+        self.selected = Some(match AppCommand::from_key(key) {
+            Some(AppCommand::Move(Move::Up)) => neighbor(CycleDirection::Previous),
+            Some(AppCommand::Move(Move::Down)) => neighbor(CycleDirection::Next),
             // Page Up and Page Down turn a page. Past either end, they close the list.
-            Some(AppCommand::Move(Move::ClickerBack)) if self.selected > 0 => {
-                self.selected.saturating_sub(PAGE_LENGTH)
-            }
-            Some(AppCommand::Move(Move::ClickerNext)) if self.selected + 1 < len => {
-                (self.selected + PAGE_LENGTH).min(len - 1)
+            Some(AppCommand::Move(Move::ClickerBack)) if row > 0 => row.saturating_sub(PAGE_LENGTH),
+            Some(AppCommand::Move(Move::ClickerNext)) if row < last => {
+                (row + PAGE_LENGTH).min(last)
             }
             Some(AppCommand::Move(Move::First)) => 0,
-            Some(AppCommand::Move(Move::Last)) => len.saturating_sub(1),
-            Some(AppCommand::Move(Move::Confirm | Move::Step)) => {
-                return Ok(self.activate_row(self.selected));
+            Some(AppCommand::Move(Move::Last)) => last,
+            Some(AppCommand::Move(Move::Confirm)) if self.selected.is_some() => {
+                return Ok(self.activate_row(row));
+            }
+            Some(AppCommand::Move(Move::Step)) if !self.is_choice_required => {
+                return Ok(self.activate_row(row));
             }
             Some(AppCommand::Move(Move::ClickerBack | Move::ClickerNext)) => {
                 return Ok(Some(AppCommand::Cancel));
             }
+            _ if self.is_choice_required => return Err(InputError::WorkQuestionIsOpen),
             _ => return Err(InputError::OverlayIsOpen),
-        };
+        });
         Ok(None)
     }
 
@@ -434,7 +444,7 @@ impl Picker {
     fn toggle_folder(&mut self, index: usize) {
         let folder = &self.entries[index];
         self.open_folder = (!self.is_folder_expanded(folder)).then(|| folder.label.clone());
-        self.selected = self.visible_indices().partition_point(|&other| other < index);
+        self.selected = Some(self.visible_indices().partition_point(|&other| other < index));
     }
 
     /// Calls `edit` with the filter, or returns `None` if the list has no filter. If the edit
@@ -503,7 +513,7 @@ impl Picker {
             self.entries.push(entry);
         }
         self.open_folder = None;
-        self.selected = 0;
+        self.selected = Some(0);
     }
 }
 

@@ -171,11 +171,17 @@ pub(crate) fn whose_work_picker(lesson: &Lesson, progress: &LessonProgress) -> P
     let finished = total - progress.unfinished_count(lesson);
     let exercises = format_count(total, "exercise", "exercises");
     let question = format!("Is this your work? {finished} of {exercises} finished");
-    let entry =
-        |label, command, key_label| PickerEntry::new(label, command).with_confirm_label(key_label);
+    let (on_yes, on_no) = (AppCommand::ClaimLessonWork, AppCommand::AskToEraseLessonWork);
+    let shortcuts = yes_and_no_keys(&on_yes, &on_no);
+    let entry = |label, command, key_label| {
+        PickerEntry::new(label, command)
+            .with_group(format!("Lesson: {}", lesson.title))
+            .with_confirm_label(key_label)
+            .with_shortcuts(shortcuts.clone())
+    };
     let entries = vec![
-        entry("Yes, keep it", AppCommand::ClaimLessonWork, "keep"),
-        entry("No, someone else did it. Erase it", AppCommand::AskToEraseLessonWork, "erase"),
+        entry("Yes, keep it", on_yes, "keep"),
+        entry("No, someone else did it. Erase it", on_no, "erase"),
     ];
     Picker::new(question, entries).with_choice_required()
 }
@@ -197,12 +203,16 @@ fn confirmation_picker(
     (no_label, on_no): (&str, AppCommand),
     (yes_label, on_yes): (&str, AppCommand),
 ) -> Picker {
-    let shortcuts = vec![
-        KeyHint::shortcut(Key::Char('y'), "yes", on_yes.clone()),
-        KeyHint::shortcut(Key::Char('n'), "no", on_no.clone()),
-    ];
+    let shortcuts = yes_and_no_keys(&on_yes, &on_no);
     let entry = |label, command| PickerEntry::new(label, command).with_shortcuts(shortcuts.clone());
     Picker::new(question, vec![entry(no_label, on_no), entry(yes_label, on_yes)])
+}
+
+fn yes_and_no_keys(on_yes: &AppCommand, on_no: &AppCommand) -> Vec<KeyHint> {
+    vec![
+        KeyHint::shortcut(Key::Char('y'), "yes", on_yes.clone()),
+        KeyHint::shortcut(Key::Char('n'), "no", on_no.clone()),
+    ]
 }
 
 /// Returns a picker of the injectable bugs, with the first enabled bug selected. Picking a bug

@@ -1,0 +1,87 @@
+//! The question "Is this your work?", which a browser asks if its user may have changed.
+
+use itertools::{Itertools, chain};
+
+use super::App;
+use crate::tui::app::effect::{Effect, FollowUp, UpdateResult};
+use crate::tui::app::notice::Notice;
+use crate::tui::app::overlay::lists::{erase_lesson_work_picker, whose_work_picker};
+use crate::tui::app::session::Session;
+
+/// Whether the app is waiting to hear whose work is in the lesson on screen.
+#[derive(Default)]
+pub(super) enum WorkQuestion {
+    #[default]
+    Closed,
+    /// The overlay is the question, the confirmation of erasing, or the help on top of either.
+    Open {
+        /// The [warning](Notice::warning) that was on screen when the question opened.
+        warning: Option<String>,
+    },
+}
+
+impl WorkQuestion {
+    pub(super) const fn is_open(&self) -> bool {
+        matches!(self, Self::Open { .. })
+    }
+}
+
+impl App {
+    /// Sets whether the work in the lesson on screen may be someone else's. While it may, the app
+    /// asks whose it is, and the user can only claim it, erase it or leave.
+    ///
+    /// Call this after each event, so that the question returns after a canceled confirmation.
+    pub fn set_work_in_doubt(&mut self, is_in_doubt: bool) {
+        match (std::mem::take(&mut self.work_question), is_in_doubt) {
+            (WorkQuestion::Closed, false) => {}
+            (WorkQuestion::Closed, true) => {
+                self.ask_whose_work(self.notice.warning().map(str::to_owned));
+            }
+            (WorkQuestion::Open { warning }, true) if self.overlay().is_none() => {
+                self.ask_whose_work(warning);
+            }
+            (question @ WorkQuestion::Open { .. }, true) => self.work_question = question,
+            (WorkQuestion::Open { warning }, false) => {
+                self.overlays.close();
+                if let Some(warning) = warning {
+                    self.warn(&warning);
+                }
+            }
+        }
+    }
+
+    fn ask_whose_work(&mut self, warning: Option<String>) {
+        let Some(guide) = self.session().and_then(Session::guide) else {
+            return;
+        };
+        let lesson = &guide.frame().lesson;
+        let Some(progress) = self.workspace.library().lesson_progress(lesson) else {
+            return;
+        };
+        // Show the warning and the news of an edit now, because the student may leave without
+        // answering, and both are told only once.
+        let news = chain(warning.clone(), guide.edit_notice()).join(" ");
+        self.overlays.open(whose_work_picker(lesson, progress));
+        self.work_question = WorkQuestion::Open { warning };
+        self.notice = Notice::default();
+        if !news.is_empty() {
+            self.notify(news);
+        }
+    }
+
+    pub(super) fn claim_lesson_work(&mut self) -> UpdateResult {
+        // Show the lesson's opening notice, now that the student can act on it.
+        if let Some(notice) = self.workspace.session()?.opening_notice() {
+            self.notify(notice);
+        }
+        Ok(FollowUp::Effect(Effect::ClaimLessonWork))
+    }
+
+    pub(super) fn ask_to_erase_lesson_work(&mut self) {
+        let confirmation = erase_lesson_work_picker();
+        // The question's "No" is its last row. Put the row that erases first, so that a second tap
+        // on the same spot can't hit it.
+        let is_asking = self.work_question.is_open();
+        self.overlays.open(if is_asking { confirmation.reversed() } else { confirmation });
+    }
+}
