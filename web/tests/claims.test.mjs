@@ -85,6 +85,7 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE, "s
     const page = await resultAfterAnswer(device)
     await logOut(page)
     await waitForQuestion(page)
+    const isConfirming = async () => (await page.textContent("#text")).includes("Erase the answers")
     async function spotOfNo(share) {
       if (device === DESKTOP) return positionOf(page, "No, someone")
       const { x, y, height } = await page.locator("#text button", { hasText: "No, someone" }).boundingBox()
@@ -95,10 +96,10 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE, "s
       await press(page, ...keys)
       const spot = await spotOfNo(share)
       await page.mouse.click(...spot)
-      await waitForText(page, "Erase the answers", "#description")
+      assert(await isConfirming())
       await page.mouse.click(...spot)
       assert.match(await page.evaluate(() => localStorage.getItem("paxoscope/1/progress/roles")), /Picked/)
-      if ((await page.textContent("#description")).includes("Erase the answers")) await press(page, "Escape")
+      if (await isConfirming()) await press(page, "Escape")
     }
   })
 }
