@@ -6,7 +6,7 @@ use std::{env, io};
 use clap::value_parser;
 
 use crate::engine::protocol::Cluster;
-use crate::tui::app::LaunchSettings;
+use crate::tui::app::{FrontEnd, LaunchSettings};
 use crate::tui::widgets::DisplayOptions;
 
 #[derive(clap::Args, Debug)]
@@ -116,8 +116,7 @@ impl DisplayFlags {
         LaunchSettings {
             no_animation: self.no_animation,
             mouse_enabled: self.mouse,
-            is_in_browser: false,
-            is_in_line_mode: self.is_plain(),
+            front_end: if self.is_plain() { FrontEnd::LineMode } else { FrontEnd::Terminal },
             window_id,
             random_seed,
             working_dir: env::current_dir().unwrap_or_default(),

@@ -121,14 +121,14 @@ fn fullest_result_counts_among_those_with_the_versions_of_the_latest() {
 #[test]
 fn code_is_found_anywhere_before_the_next_result() {
     let results = result(1, 9, "right", NEW_KEY) + &result(1, 3, "wrong", OLD_KEY);
-    let rows: [fn((usize, &str)) -> String; 4] = [
-        |(number, line)| format!("<tr><th>{number}</th><td>{line}</td></tr>"),
-        |(number, line)| format!("{number},Ann,\"{line}\",Results of week 3\r\n"),
-        |(number, line)| format!("{number:4}  {line}\n"),
-        |(_, line)| format!("[13:12] Rémi: {line}\n"),
+    let rows: [fn(usize, &str) -> String; 4] = [
+        |number, line| format!("<tr><th>{number}</th><td>{line}</td></tr>"),
+        |number, line| format!("{number},Ann,\"{line}\",Results of week 3\r\n"),
+        |number, line| format!("{number:4}  {line}\n"),
+        |_, line| format!("[13:12] Rémi: {line}\n"),
     ];
     for row in rows {
-        let text = results.lines().enumerate().map(row).join("");
+        let text = results.lines().enumerate().map(|(number, line)| row(number, line)).join("");
         let output = tally(&[("a.txt", text.clone())]);
         assert!(output.starts_with("w: 1 result\n") && !output.contains("wrong"), "{text}{output}");
     }

@@ -13,8 +13,8 @@ use std::time::Duration;
 use paxoscope::lesson::ResultCode;
 use paxoscope::lesson::format::Lesson;
 use paxoscope::tui::app::{
-    App, ClickTarget, ContentLibrary, Effect, EffectOutcome, InputDevice, LaunchSettings, SaveData,
-    Session,
+    App, ClickTarget, ContentLibrary, Effect, EffectOutcome, FrontEnd, InputDevice, LaunchSettings,
+    SaveData, Session,
 };
 use serde::Serialize;
 
@@ -320,7 +320,7 @@ impl Tab {
             random_seed: startup.random_seed,
             no_animation: startup.prefers_reduced_motion,
             mouse_enabled: true,
-            is_in_browser: true,
+            front_end: FrontEnd::Browser,
             ..LaunchSettings::default()
         };
         let mut app = App::new(ContentLibrary::default(), settings);

@@ -25,6 +25,18 @@ use super::session::Session;
 use super::workspace::Workspace;
 use crate::lesson::format::Lesson;
 
+/// The program that passes input to the app, and shows its screen.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum FrontEnd {
+    /// The full-screen interface in a terminal.
+    #[default]
+    Terminal,
+    /// `--plain`, where Ctrl-C ends the program without printing a result.
+    LineMode,
+    /// The web page, which has no way to quit.
+    Browser,
+}
+
 /// Settings that the front end provides at launch.
 #[derive(Clone, Debug, Default)]
 pub struct LaunchSettings {
@@ -32,10 +44,8 @@ pub struct LaunchSettings {
     pub no_animation: bool,
     /// Whether the program captures the mouse instead of leaving it to the terminal.
     pub mouse_enabled: bool,
-    /// Whether the app runs in a web page, which has no way to quit.
-    pub is_in_browser: bool,
-    /// Whether the app runs in line mode, where Ctrl-C ends the program without printing a result.
-    pub is_in_line_mode: bool,
+    /// Where the app runs.
+    pub front_end: FrontEnd,
     /// A prefix for the file names of saved runs. It is unique to this window, that is, to this
     /// running instance of Paxoscope.
     pub window_id: String,
@@ -50,18 +60,26 @@ pub struct LaunchSettings {
 }
 
 impl LaunchSettings {
+    fn is_in_browser(&self) -> bool {
+        self.front_end == FrontEnd::Browser
+    }
+
     /// Returns the sentence that says how to hand in the result of `lesson`.
     fn how_to_hand_in(&self, lesson: &Lesson, is_saved: bool) -> String {
-        let quit = if self.is_in_line_mode { "type `quit`" } else { "quit" };
-        if self.is_in_browser {
-            "To hand in this result, press “Copy result” and send it to your lecturer.".to_owned()
-        } else if !is_saved {
+        let (quit, quit_paxoscope) = match self.front_end {
+            FrontEnd::Terminal => ("quit", "quit Paxoscope"),
+            FrontEnd::LineMode => ("type `quit`", "type `quit`"),
+            FrontEnd::Browser => {
+                return "To hand in this result, press “Copy result” and send it to your lecturer."
+                    .to_owned();
+            }
+        };
+        if !is_saved {
             format!(
                 "This result isn't saved. To hand it in, {quit} and copy what Paxoscope prints."
             )
         } else if self.unlisted_lesson_files.contains(&lesson.file) {
-            let quit = if self.is_in_line_mode { quit } else { "quit Paxoscope" };
-            format!("To hand in this result, {quit} and copy what it prints.")
+            format!("To hand in this result, {quit_paxoscope} and copy what it prints.")
         } else {
             format!(
                 "To hand in this result, {quit}, run `paxoscope lesson`, and copy it from there."

@@ -41,7 +41,7 @@ mod saved_run;
 mod session;
 mod workspace;
 
-pub use app::{App, LaunchSettings};
+pub use app::{App, FrontEnd, LaunchSettings};
 pub use counterexample_search::CounterexampleSearch;
 pub use effect::{Effect, EffectOutcome};
 pub use help::{GLOSSARY, HelpPage, LEGEND};

@@ -132,8 +132,11 @@ impl App {
 
     /// Returns the status lines below the cluster of `scene`, in order.
     pub fn status_lines(&self, scene: Option<&Scene<'_>>) -> Vec<StatusLine> {
-        let explanation =
-            self.overlays.explanation_lines(self.input_device, self.settings.is_in_browser, scene);
+        let explanation = self.overlays.explanation_lines(
+            self.input_device,
+            self.settings.is_in_browser(),
+            scene,
+        );
         let explanation_line = |text: &String| {
             StatusLine::new(StatusLineTopic::Explanation, self.with_key_names(text))
         };
@@ -205,7 +208,7 @@ impl App {
             (None, Some(session)) => session_key_hints(session, &self.workspace),
             (None, None) => {
                 let mut hints = self.home.key_hints(self.workspace.library());
-                if !self.settings.is_in_browser {
+                if !self.settings.is_in_browser() {
                     hints.push(KeyHint::new(AppCommand::Quit));
                 }
                 hints

@@ -160,7 +160,7 @@ impl App {
             menu,
             &self.workspace,
             self.input_device,
-            self.settings.is_in_browser,
+            self.settings.is_in_browser(),
             self.shows_outcome,
             history,
         )?;

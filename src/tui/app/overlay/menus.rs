@@ -111,7 +111,7 @@ fn faq_overlay(workspace: &Workspace) -> Overlay {
     // away the answer.
     let frame = frame.filter(|frame| !frame.is_exercise());
     let related = frame.map_or(&[][..], |frame| &frame.page_spec().related_questions);
-    Overlay::Picker(faq_picker(
+    Overlay::from(faq_picker(
         workspace.library(),
         workspace.session().ok().map(Session::scene_input).as_ref(),
         related,

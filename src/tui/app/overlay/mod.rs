@@ -48,7 +48,7 @@ pub enum Overlay {
     /// A prompt for the node or message to act on.
     TargetPrompt(Box<TargetPrompt>),
     /// A list to pick from.
-    Picker(Picker),
+    Picker(Box<Picker>),
     /// The command line for entering actions.
     CommandLine(Box<CommandLine>),
     /// The options menu.
@@ -65,7 +65,7 @@ impl From<HelpScreen> for Overlay {
 
 impl From<Picker> for Overlay {
     fn from(picker: Picker) -> Self {
-        Self::Picker(picker)
+        Self::Picker(Box::new(picker))
     }
 }
 
