@@ -8,7 +8,7 @@ use itertools::Itertools;
 use paxoscope::engine::sim::rng::Rng;
 use tempfile::tempdir;
 
-use crate::common::binary::{ProcessOutput, paxoscope, with_stdin};
+use crate::common::binary::{self, ProcessOutput, with_stdin};
 use crate::common::screen::Tui;
 use crate::{full_case_count, seeds};
 
@@ -47,8 +47,18 @@ fn write(dir: &Path, name: &str, contents: impl AsRef<[u8]>) {
     fs::write(path, contents).unwrap();
 }
 
+/// Removes the notes on results without a code, which no result in this file has.
+fn without_notes_on_codes(output: ProcessOutput) -> ProcessOutput {
+    let lines = output.out.split_inclusive('\n').filter(|line| !line.contains("without a code"));
+    ProcessOutput { out: lines.collect(), ..output }
+}
+
+fn paxoscope(dir: &Path, arguments: &[&str]) -> ProcessOutput {
+    without_notes_on_codes(binary::paxoscope(dir, arguments))
+}
+
 fn tally(input: impl AsRef<[u8]>) -> ProcessOutput {
-    with_stdin(tempdir().unwrap().path(), &["tally", "-"], input.as_ref())
+    without_notes_on_codes(with_stdin(tempdir().unwrap().path(), &["tally", "-"], input.as_ref()))
 }
 
 #[test]
@@ -334,6 +344,20 @@ fn email_that_is_nested_too_deeply_is_refused_and_the_other_files_count() {
 }
 
 #[test]
+fn deep_nesting_is_refused_however_the_type_is_spaced_and_in_a_mailbox_too() {
+    let types = ["message /rfc822", "MESSAGE\t/ rfc822", "message\n /rfc822"];
+    for (name, kind) in ["nested.eml", "nested.mbox"].into_iter().cartesian_product(types) {
+        let dir = tempdir().unwrap();
+        let nested = format!("Content-Type: {kind}\n\n").repeat(100_000);
+        write(dir.path(), name, format!("{nested}Subject: x\n\nb/1, skipped: T\n"));
+        write(dir.path(), "ann.txt", "a/1, skipped: T");
+        let output = paxoscope(dir.path(), &["tally", "."]);
+        assert!(output.err.contains("emails are nested too deeply"), "{kind}: {output:?}");
+        assert!(output.out.contains("Counted 1 result in"), "{kind}: {output:?}");
+    }
+}
+
+#[test]
 fn answer_has_one_row_whatever_its_encoding() {
     let line = |answer: &[u8]| {
         [b"a/1, wrong on the first try: Who? (answered: ", answer, b") [v427352]\n"].concat()
@@ -451,7 +475,7 @@ fn corrected_key_gets_a_row_of_its_own_and_the_tally_says_why() {
         rows[1..3].iter().all(|row| row.contains("Q1, version ") && row.contains(" of 1 ")),
         "{rows:?}"
     );
-    assert!(rows[rows.len() - 2].contains("different versions of an edited lesson"), "{rows:?}");
+    assert!(rows[rows.len() - 1].contains("different versions of an edited lesson"), "{rows:?}");
 }
 
 #[test]

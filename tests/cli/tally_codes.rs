@@ -1,4 +1,4 @@
-//! `paxoscope tally` counts only the latest of the results that have the same code.
+//! `paxoscope tally` counts only one of the results that have the same code.
 
 use std::fs;
 
@@ -76,6 +76,110 @@ Where rows";
     }
 }
 
+/// Returns one student's result on a `day` in January. It has a page for each of the `versions`,
+/// and the first `finished` of those pages are finished.
+fn partial_result(day: usize, versions: &[u8], finished: usize) -> String {
+    let line = |(index, version): (usize, &u8)| {
+        let outcome = match index.checked_sub(finished) {
+            None => ["wrong on the first try", "solved with hints"][index % 2],
+            Some(_) => ["skipped", "tried but not solved", "with the answer shown"][day % 3],
+        };
+        format!("w/{}, {outcome}: Page {version} [v{version:06}]\n", index + 1)
+    };
+    let lines = versions.iter().enumerate().map(line).join("");
+    format!("W: not done\n{lines}Result 7f3a9c21e4, made 2027-01-{day:02}T13:12:05Z.\n")
+}
+
+#[test]
+fn fullest_result_counts_among_those_with_the_versions_of_the_latest() {
+    // Each lesson has a number that it shares with those in which its pages have only moved. The
+    // other edits correct a page, remove one, and add one.
+    let lessons: [(u8, &[u8]); 5] =
+        [(0, &[1, 2, 3]), (0, &[3, 1, 2]), (1, &[1, 2, 4]), (2, &[1, 2]), (3, &[1, 2, 3, 5])];
+    for seed in seeds(full_case_count(40)) {
+        let mut rng = Rng::new(seed);
+        let mut results = (1..=2 + rng.next_below(4))
+            .map(|day| {
+                let (edit, versions) = *rng.pick(&lessons).unwrap();
+                (edit, rng.next_below(versions.len() + 1), day, versions)
+            })
+            .collect_vec();
+        let (latest_edit, ..) = *results.last().unwrap();
+        let (.., best_day, _) =
+            *results.iter().filter(|result| result.0 == latest_edit).max().unwrap();
+        results.sort_by_cached_key(|_| rng.next_u64());
+        let names = ["", "day1", "day2", "day3", "day4", "day5"];
+        let files = results.iter().map(|&(_, finished, day, versions)| {
+            (names[day], partial_result(day, versions, finished))
+        });
+        let output = tally(&files.collect_vec());
+        let note = format!("counted the same code in {} instead", names[best_day]);
+        assert_eq!(output.matches(&note).count(), results.len() - 1, "seed {seed}\n{output}");
+    }
+}
+
+#[test]
+fn code_is_found_anywhere_before_the_next_result() {
+    let results = result(1, 9, "right", NEW_KEY) + &result(1, 3, "wrong", OLD_KEY);
+    let rows: [fn(usize, &str) -> String; 4] = [
+        |number, line| format!("<tr><th>{number}</th><td>{line}</td></tr>"),
+        |number, line| format!("{number},Ann,\"{line}\",Results of week 3\r\n"),
+        |number, line| format!("{number:4}  {line}\n"),
+        |_, line| format!("[13:12] Rémi: {line}\n"),
+    ];
+    for row in rows {
+        let text = results.lines().enumerate().map(|(number, line)| row(number, line)).join("");
+        let output = tally(&[("a.txt", text.clone())]);
+        assert!(output.starts_with("w: 1 result\n") && !output.contains("wrong"), "{text}{output}");
+    }
+}
+
+#[test]
+fn note_names_each_file_with_results_that_have_no_code() {
+    let whole = result(1, 3, "right", OLD_KEY);
+    let cell = |end: &str| format!("Ann,\"{}\"\r\n", &whole[..whole.rfind(end).unwrap()]);
+    let output = tally(&[
+        ("whole.txt", whole.clone()),
+        ("form.csv", cell("[v") + &cell("made") + &result(2, 3, "right", OLD_KEY)),
+        ("late.csv", cell("w/2")),
+    ]);
+    let notes = output.lines().filter(|line| line.contains("may be cut off or repeated"));
+    let expected =
+        ["Found 2 results without a code in form.csv", "Found 1 result without a code in late.csv"];
+    assert_eq!(notes.map(|note| note.split_once(". ").unwrap().0).collect_vec(), expected);
+    assert!(output.contains("version unknown") && !output.contains("edited"), "{output}");
+}
+
+#[test]
+fn mailbox_counts_like_its_emails() {
+    let email = |text: String| {
+        // Wrap each line in the middle of a word, as quoted-printable may.
+        let encoded = text.replace("first", "fir=\nst").replace("w/", "w=\n/");
+        let part = |kind| {
+            format!(
+                "--b\nContent-Type: text/{kind}\nContent-Transfer-Encoding: quoted-printable\n\n\
+                 >From my notes:\n{encoded}\n"
+            )
+        };
+        let parts = part("plain") + &part("html");
+        format!("Content-Type: multipart/alternative; boundary=b\n\n{parts}--b--\n\n")
+    };
+    let results = [(1, "right"), (2, "wrong"), (3, "wrong")]
+        .map(|(student, outcome)| result(student, 3, outcome, OLD_KEY));
+    let expected = tally(&[("all.txt", results.concat())]);
+    let separator = "From ann@example.edu Sun Jan  3 13:12:05 2027\n";
+    let mailbox = results.map(|text| format!("{separator}{}", email(text))).concat();
+    for (name, text) in [
+        ("inbox.mbox", mailbox.clone()),
+        ("mbox", mailbox.replace('\n', "\r\n")),
+        ("INBOX.MBOX", format!("\u{feff}{mailbox}")),
+        (".mbox", format!("\n{mailbox}")),
+        ("MBOX", mailbox.replacen(separator, "", 1)),
+    ] {
+        assert_eq!(tally(&[(name, text)]), expected, "{name}");
+    }
+}
+
 #[test]
 fn line_with_the_code_survives_what_the_other_lines_survive() {
     let (earlier, later) = (result(1, 3, "wrong", OLD_KEY), result(1, 9, "right", NEW_KEY));
@@ -100,13 +204,13 @@ fn line_with_the_code_survives_what_the_other_lines_survive() {
 }
 
 #[test]
-fn results_are_one_students_only_if_the_same_code_directly_follows_the_same_lesson() {
+fn results_are_one_students_only_if_the_same_code_follows_the_same_lesson() {
     let first = result(1, 3, "right", OLD_KEY);
     let without_code = first.split_once("Result").unwrap().0;
     for pair in [
         [first.clone(), result(2, 3, "right", OLD_KEY)],
         [first.clone(), first.replace("w/", "x/")],
-        [first.clone(), first.replace("Result", "Ann's Result")],
+        [first.clone(), first.replace("Result", "X: done\nResult")],
         [first.clone(), first.replace("-01-", "-13-")],
         [without_code.to_owned(), without_code.to_owned()],
     ] {

@@ -13,11 +13,12 @@ use std::time::Duration;
 use paxoscope::lesson::ResultCode;
 use paxoscope::lesson::format::Lesson;
 use paxoscope::tui::app::{
-    App, ClickTarget, ContentLibrary, Effect, EffectOutcome, InputDevice, LaunchSettings, SaveData,
-    Session,
+    App, ClickTarget, ContentLibrary, Effect, EffectOutcome, FrontEnd, InputDevice, LaunchSettings,
+    SaveData, Session,
 };
 use serde::Serialize;
 
+use self::sharing::PagePlace;
 pub use self::sharing::SharedLink;
 use crate::claims::{Claims, progress_on_screen};
 use crate::event::{Event, EventKind, Layout, Startup};
@@ -209,7 +210,8 @@ impl Tab {
             Event::TextFieldChanged(text) => self.app.set_input_text(&text),
             Event::Paste(text) => return Ok(self.app.paste(&text)),
             Event::Home => self.go_home(),
-            Event::Share => self.share()?,
+            Event::Share => self.share(PagePlace::WebServer)?,
+            Event::ShareFromDisk => self.share(PagePlace::Disk)?,
             Event::StoredByOtherTab(changes) => self.receive(changes),
             Event::Claims(codes) => self.claims = Claims::new(&codes),
             Event::MergeBackups => self.merge_backups(),
@@ -318,7 +320,7 @@ impl Tab {
             random_seed: startup.random_seed,
             no_animation: startup.prefers_reduced_motion,
             mouse_enabled: true,
-            is_in_browser: true,
+            front_end: FrontEnd::Browser,
             ..LaunchSettings::default()
         };
         let mut app = App::new(ContentLibrary::default(), settings);

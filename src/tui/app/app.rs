@@ -9,9 +9,11 @@ mod accessors;
 mod events;
 mod front_end;
 mod update;
+mod whose_work;
 
 use std::path::PathBuf;
 
+use self::whose_work::WorkQuestion;
 use super::animation::Animator;
 use super::home::Home;
 use super::input::{InputDevice, TypoGuard};
@@ -23,6 +25,18 @@ use super::session::Session;
 use super::workspace::Workspace;
 use crate::lesson::format::Lesson;
 
+/// The program that passes input to the app, and shows its screen.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum FrontEnd {
+    /// The full-screen interface in a terminal.
+    #[default]
+    Terminal,
+    /// `--plain`, where Ctrl-C ends the program without printing a result.
+    LineMode,
+    /// The web page, which has no way to quit.
+    Browser,
+}
+
 /// Settings that the front end provides at launch.
 #[derive(Clone, Debug, Default)]
 pub struct LaunchSettings {
@@ -30,8 +44,8 @@ pub struct LaunchSettings {
     pub no_animation: bool,
     /// Whether the program captures the mouse instead of leaving it to the terminal.
     pub mouse_enabled: bool,
-    /// Whether the app runs in a web page, which has no way to quit.
-    pub is_in_browser: bool,
+    /// Where the app runs.
+    pub front_end: FrontEnd,
     /// A prefix for the file names of saved runs. It is unique to this window, that is, to this
     /// running instance of Paxoscope.
     pub window_id: String,
@@ -46,16 +60,30 @@ pub struct LaunchSettings {
 }
 
 impl LaunchSettings {
+    fn is_in_browser(&self) -> bool {
+        self.front_end == FrontEnd::Browser
+    }
+
     /// Returns the sentence that says how to hand in the result of `lesson`.
-    fn how_to_hand_in(&self, lesson: &Lesson, is_saved: bool) -> &'static str {
-        if self.is_in_browser {
-            "To hand in this result, press “Copy result” and send it to your lecturer."
-        } else if !is_saved {
-            "This result isn't saved. To hand it in, quit and copy what Paxoscope prints."
+    fn how_to_hand_in(&self, lesson: &Lesson, is_saved: bool) -> String {
+        let (quit, quit_paxoscope) = match self.front_end {
+            FrontEnd::Terminal => ("quit", "quit Paxoscope"),
+            FrontEnd::LineMode => ("type `quit`", "type `quit`"),
+            FrontEnd::Browser => {
+                return "To hand in this result, press “Copy result” and send it to your lecturer."
+                    .to_owned();
+            }
+        };
+        if !is_saved {
+            format!(
+                "This result isn't saved. To hand it in, {quit} and copy what Paxoscope prints."
+            )
         } else if self.unlisted_lesson_files.contains(&lesson.file) {
-            "To hand in this result, quit Paxoscope and copy what it prints."
+            format!("To hand in this result, {quit_paxoscope} and copy what it prints.")
         } else {
-            "To hand in this result, quit, run `paxoscope lesson`, and copy it from there."
+            format!(
+                "To hand in this result, {quit}, run `paxoscope lesson`, and copy it from there."
+            )
         }
     }
 }
@@ -73,6 +101,7 @@ pub struct App {
     workspace: Workspace,
     home: Home,
     overlays: OverlayHost,
+    work_question: WorkQuestion,
     panel: PanelState,
     notice: Notice,
     animator: Animator,

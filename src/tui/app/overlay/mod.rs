@@ -48,7 +48,7 @@ pub enum Overlay {
     /// A prompt for the node or message to act on.
     TargetPrompt(Box<TargetPrompt>),
     /// A list to pick from.
-    Picker(Picker),
+    Picker(Box<Picker>),
     /// The command line for entering actions.
     CommandLine(Box<CommandLine>),
     /// The options menu.
@@ -65,7 +65,7 @@ impl From<HelpScreen> for Overlay {
 
 impl From<Picker> for Overlay {
     fn from(picker: Picker) -> Self {
-        Self::Picker(picker)
+        Self::Picker(Box::new(picker))
     }
 }
 
@@ -106,10 +106,6 @@ impl Overlay {
         if self.offers_help() && AppCommand::from_key(key) == Some(Menu::Help.into()) {
             let covered = std::mem::replace(self, HelpScreen::new(HelpPage::Keys).into());
             *self = HelpScreen::covering(covered).into();
-            return Ok(None);
-        }
-        // A student who pages through a lesson with Space must not make the choice by accident.
-        if key == Key::SPACE && self.is_choice_required() {
             return Ok(None);
         }
         let command = self.command_for_key(key)?;
@@ -208,7 +204,8 @@ impl Overlay {
             Self::FaultMenu(menu) if menu.rows().is_empty() => (Vec::new(), "close"),
             Self::FaultMenu(_) => (vec![select, confirm("open")], "close"),
             Self::Picker(picker) => {
-                let mut hints = vec![select, confirm(picker.confirm_label())];
+                let enter = confirm(picker.confirm_label());
+                let mut hints = vec![select, enter.available_if(picker.selected().is_some())];
                 hints.extend_from_slice(picker.shortcuts());
                 (hints, if picker.is_choice_required() { "home" } else { "close" })
             }
