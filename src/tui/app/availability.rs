@@ -77,7 +77,28 @@ pub(super) fn check_task_allows(
         AppCommand::Heal => ActionKind::Heal,
         AppCommand::Open(Menu::Submit) => ActionKind::Submit,
         AppCommand::Open(Menu::Bugs) => ActionKind::Option,
-        _ => return Ok(()),
+        // These commands make no move, or their moves are checked elsewhere.
+        #[rustfmt::skip]
+        AppCommand::Open(
+            Menu::Help | Menu::Faq | Menu::Jump | Menu::Lessons | Menu::SavedRuns | Menu::Faults
+            | Menu::Options | Menu::Pseudocode | Menu::CommandLine | Menu::Reach | Menu::Save,
+        )
+        | AppCommand::Move(_) | AppCommand::GoToStep(_) | AppCommand::GoToRunTreeNode(_)
+        | AppCommand::GoToPage(_) | AppCommand::ToggleDuel | AppCommand::StartRivalCommands
+        | AppCommand::Deliver(_) | AppCommand::ShowDigits | AppCommand::ApplyOptions(_)
+        | AppCommand::SetCaption(_) | AppCommand::SaveAs { .. } | AppCommand::ChangeFileName(_)
+        | AppCommand::NewRun | AppCommand::Autoplay | AppCommand::Faster | AppCommand::Slower
+        | AppCommand::Timed | AppCommand::OpenHelp(_) | AppCommand::NewSandbox
+        | AppCommand::OpenLessonAtStart(_) | AppCommand::OpenLesson(_) | AppCommand::NextLesson(_)
+        | AppCommand::AskToRemoveLesson(_) | AppCommand::RemoveLesson(_)
+        | AppCommand::AskToEraseLessonWork | AppCommand::EraseLessonWork
+        | AppCommand::ClaimLessonWork | AppCommand::OpenFaqEntry(..) | AppCommand::OpenSavedRun(_)
+        | AppCommand::ReturnToSavedRuns | AppCommand::AskToDeleteRun(_)
+        | AppCommand::DeleteSavedRun(_) | AppCommand::AskReachQuestion(_) | AppCommand::Search(_)
+        | AppCommand::ReplayWithoutBug | AppCommand::Counterexample | AppCommand::NextPanel
+        | AppCommand::PreviousPanel | AppCommand::ShowPanel(_) | AppCommand::Inspect(_)
+        | AppCommand::Maximize | AppCommand::Notify(_) | AppCommand::BlankScreen
+        | AppCommand::Cancel | AppCommand::Quit => return Ok(()),
     };
     Ok(task.check_kind_allowed(input.run.get_or_replay(), kind)?)
 }

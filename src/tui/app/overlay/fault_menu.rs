@@ -96,6 +96,28 @@ const fn explanation_of(command: &AppCommand) -> &'static str {
             "Turns off one rule of Paxos, so that you can see what it is for."
         }
         AppCommand::ReplayWithoutBug => "Replays the first faulty step without the bug.",
-        _ => "",
+        // The menu doesn't list these commands.
+        #[rustfmt::skip]
+        AppCommand::Open(
+            Menu::Help | Menu::Faq | Menu::Jump | Menu::Lessons | Menu::SavedRuns | Menu::Faults
+            | Menu::Options | Menu::Pseudocode | Menu::CommandLine | Menu::Reach | Menu::Caption
+            | Menu::Save,
+        )
+        | AppCommand::Move(_) | AppCommand::GoToStep(_) | AppCommand::GoToRunTreeNode(_)
+        | AppCommand::GoToPage(_) | AppCommand::Apply(_) | AppCommand::Preempt(_)
+        | AppCommand::Isolate(_) | AppCommand::Deliver(_) | AppCommand::ShowDigits
+        | AppCommand::ApplyOptions(_) | AppCommand::SetCaption(_) | AppCommand::SaveAs { .. }
+        | AppCommand::ChangeFileName(_) | AppCommand::NewRun | AppCommand::Autoplay
+        | AppCommand::Faster | AppCommand::Slower | AppCommand::Timed | AppCommand::OpenHelp(_)
+        | AppCommand::NewSandbox | AppCommand::OpenLessonAtStart(_) | AppCommand::OpenLesson(_)
+        | AppCommand::NextLesson(_) | AppCommand::AskToRemoveLesson(_) | AppCommand::RemoveLesson(_)
+        | AppCommand::AskToEraseLessonWork | AppCommand::EraseLessonWork
+        | AppCommand::ClaimLessonWork | AppCommand::OpenFaqEntry(..) | AppCommand::OpenSavedRun(_)
+        | AppCommand::ReturnToSavedRuns | AppCommand::AskToDeleteRun(_)
+        | AppCommand::DeleteSavedRun(_) | AppCommand::AskReachQuestion(_) | AppCommand::Search(_)
+        | AppCommand::Counterexample | AppCommand::NextPanel | AppCommand::PreviousPanel
+        | AppCommand::ShowPanel(_) | AppCommand::Inspect(_) | AppCommand::Maximize
+        | AppCommand::Notify(_) | AppCommand::BlankScreen | AppCommand::Cancel
+        | AppCommand::Quit => "",
     }
 }

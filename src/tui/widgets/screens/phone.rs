@@ -155,7 +155,7 @@ fn votes_section(app: &App, scene: &Scene<'_>, width: u16) -> Option<PhoneSectio
     {
         let size = Size::new(width, table.height() as u16);
         return Some(PhoneSection::render_fixed_width(size, |area, buf, _| {
-            table.render(area, buf)
+            table.render(area, buf);
         }));
     }
     let grid = app.unreachable_votes().or(scene.votes.as_ref())?;
