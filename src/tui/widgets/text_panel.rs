@@ -227,8 +227,8 @@ pub(super) fn draw_text_only_page(
 /// Draws the text and its explanation at the top of `area`, and the choices at the bottom.
 ///
 /// If there are too few rows, the area for the choices shrinks first, because the user can scroll
-/// through the choices with ↑ and ↓. An exercise's `say` is cut next, because the student can't go
-/// on without the question or a hint.
+/// through the choices with ↑ and ↓. If that isn't enough, an exercise's `say` is cut instead. Its
+/// `ask` and its hint are kept, because the student needs them to go on.
 pub(super) fn draw_text_and_choices(
     text: &TextPanel,
     banner_width: u16,
@@ -262,12 +262,13 @@ fn with_say_cut(
 ) -> Vec<Line<'static>> {
     let without_say = TextPanel { markdown: text.ask.clone(), ..text.clone() };
     let last_rows = rows_above_choices(&without_say, area.width, banner_width);
-    let choice_rows = fewest_choice_rows(&text.choices, area.width);
-    let fits = rows.len() + usize::from(choice_rows) <= area.height.into();
-    if fits || rows.len() <= last_rows.len() {
+    let needed_rows = rows.len() + usize::from(fewest_choice_rows(&text.choices, area.width));
+    if needed_rows <= area.height.into() || rows.len() <= last_rows.len() {
         return rows;
     }
     let spare_rows = usize::from(area.height).saturating_sub(last_rows.len());
+    // The `say` has to be cut anyway, so the choices keep all their rows.
+    let choice_rows = choices_height(&text.choices, area.width);
     if spare_rows <= choice_rows.min(MIN_CHOICE_ROWS).into() {
         return last_rows;
     }

@@ -93,7 +93,8 @@ fn long_text_of_a_question_is_cut_before_its_ask_and_its_feedback_are() {
         for keys in ["", "2"] {
             let text = tui.press(keys).text();
             assert_eq!(text.matches("Which?").count(), 1, "{text}");
-            assert!(text.contains("[3] C") || text.contains(HIDDEN_CHOICES), "{text}");
+            let may_scroll = !text.contains(CUT_OFF_TEXT) && text.contains(HIDDEN_CHOICES);
+            assert!(text.contains("[3] C") || may_scroll, "{text}");
             assert_eq!(text.contains(CUT_OFF_TEXT), text.matches("word").count() < words, "{text}");
         }
         tui.shows("WRONG").shows("Think again.");
@@ -116,7 +117,7 @@ fn choices_scroll_before_the_text_is_cut_and_each_can_be_read_whole() {
         let text = tui.shows("Which?").text();
         let is_cut = text.matches("word").count() < say_rows;
         assert_eq!(text.contains(CUT_OFF_TEXT), is_cut, "{text}");
-        assert!(!is_cut || say_rows > 3 && text.matches("Pick").count() == 1, "{text}");
+        assert!(!is_cut || say_rows > 3, "{text}");
         for end in ["EndA", "EndB", "EndC", "EndD"] {
             tui.press("down").shows(end);
         }
