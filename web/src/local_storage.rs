@@ -157,7 +157,7 @@ pub(crate) struct LocalStorage {
     keys_written_here: BTreeSet<String>,
     /// The keys whose writes the script has last reported as failed.
     unwritten: BTreeSet<String>,
-    /// The keys whose latest write from this tab has failed at first. Two tabs that wait for room
+    /// The keys whose latest write from this tab had to be retried. Two tabs that wait for room
     /// retry at the same moment, so one of them can overwrite the other's entry without seeing it.
     delayed: BTreeSet<String>,
     /// What each entry of progress was before this tab's latest changes to it. If those changes are
@@ -197,6 +197,12 @@ impl LocalStorage {
     pub(crate) fn set_unwritten(&mut self, keys: BTreeSet<String>) {
         self.delayed.extend(keys.iter().cloned());
         self.unwritten = keys;
+    }
+
+    /// Forgets the retries that have succeeded. Call this when the user acts, because any retry that
+    /// raced with them has arrived by then. A later change by another tab builds on this tab's work.
+    pub(crate) fn forget_finished_retries(&mut self) {
+        self.delayed.clone_from(&self.unwritten);
     }
 
     /// Returns the work that a reload would lose, because it needs an unwritten entry.

@@ -169,6 +169,9 @@ impl Tab {
         let blank_lesson = progress_on_screen(&self.app)
             .filter(|progress| !progress.has_work() && event.kind() == EventKind::Input)
             .map(|progress| progress.lesson.clone());
+        if event.kind() == EventKind::Input || matches!(event, Event::TabHidden) {
+            self.storage.forget_finished_retries();
+        }
         let result = self.dispatch(event);
         let has_succeeded = result.is_ok();
         match result {

@@ -54,7 +54,7 @@ impl Tab {
                     self.response.download = Some(Download { name, text });
                     format!(
                         "{reason}, so a copy without your notes was downloaded. Send your students \
-                     that file."
+                         that file."
                     )
                 })?;
             let notice = "Copied a link that contains this lesson, but no result.";

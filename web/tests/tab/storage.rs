@@ -206,3 +206,17 @@ fn two_tabs_that_retry_one_run_at_the_same_time_keep_both_versions() {
         assert!(run.contains(step), "{run}");
     }
 }
+
+#[test]
+fn run_that_was_stored_late_is_not_copied_when_another_tab_continues_it_afterward() {
+    let browser = Browser::default();
+    let mut first = browser.open("#sandbox");
+    first.press("space");
+    let key = first.entry().open_work.clone().unwrap();
+    first.send(Event::Unwritten { keys: vec![key.clone()], reason: Some("full".to_owned()) });
+    first.send(Event::Unwritten { keys: Vec::new(), reason: None });
+    first.send(Event::TabHidden);
+    first.reload().press("space");
+    first.send(Event::StoredByOtherTab([(key.clone(), browser.stored(&key))].into()));
+    assert_eq!(browser.storage.borrow().len(), 1);
+}
