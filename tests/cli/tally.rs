@@ -47,7 +47,7 @@ fn write(dir: &Path, name: &str, contents: impl AsRef<[u8]>) {
     fs::write(path, contents).unwrap();
 }
 
-/// Removes the notes on results without a code, which no result in this file has.
+/// Removes the notes about missing codes, because none of the results in this file has a code.
 fn without_notes_on_codes(output: ProcessOutput) -> ProcessOutput {
     let lines = output.out.split_inclusive('\n').filter(|line| !line.contains("without a code"));
     ProcessOutput { out: lines.collect(), ..output }

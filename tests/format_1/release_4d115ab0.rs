@@ -74,6 +74,7 @@ fn results_get_the_same_tally() {
     let output = paxoscope(&frozen_file(""), &["tally", "results"]);
     let notes = output.out.strip_prefix(&read("tally.txt")).expect(&output.out);
     // That release had no codes, so each file gets a note.
-    assert!(notes.lines().all(|note| note.contains("without a code")), "{notes}");
+    let is_about_codes = notes.lines().map(|note| note.contains("without a code"));
+    assert_eq!(is_about_codes.collect::<Vec<_>>(), [true; 3], "{notes}");
     assert_eq!(output.code, Some(0));
 }

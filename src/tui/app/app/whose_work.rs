@@ -1,7 +1,5 @@
 //! The question "Is this your work?", which a browser asks if its user may have changed.
 
-use itertools::{Itertools, chain};
-
 use super::App;
 use crate::tui::app::effect::{Effect, FollowUp, UpdateResult};
 use crate::tui::app::notice::Notice;
@@ -43,7 +41,8 @@ impl App {
             (question @ WorkQuestion::Open { .. }, true) => self.work_question = question,
             (WorkQuestion::Open { warning }, false) => {
                 self.overlays.close();
-                if let Some(warning) = warning {
+                // The warning is still on screen if another tab has answered the question.
+                if let Some(warning) = warning.filter(|_| self.notice.warning().is_none()) {
                     self.warn(&warning);
                 }
             }
@@ -58,15 +57,18 @@ impl App {
         let Some(progress) = self.workspace.library().lesson_progress(lesson) else {
             return;
         };
-        // Show the warning and the news of an edit now, because the student may leave without
-        // answering, and both are told only once.
-        let news = chain(warning.clone(), guide.edit_notice()).join(" ");
+        let news = guide.edit_notice();
         self.overlays.open(whose_work_picker(lesson, progress));
-        self.work_question = WorkQuestion::Open { warning };
+        // Show the news of an edit and the warning now. The student may leave without answering,
+        // and neither appears the next time that the lesson opens.
         self.notice = Notice::default();
-        if !news.is_empty() {
+        if let Some(news) = news {
             self.notify(news);
         }
+        if let Some(warning) = &warning {
+            self.warn(warning);
+        }
+        self.work_question = WorkQuestion::Open { warning };
     }
 
     pub(super) fn claim_lesson_work(&mut self) -> UpdateResult {
@@ -79,8 +81,8 @@ impl App {
 
     pub(super) fn ask_to_erase_lesson_work(&mut self) {
         let confirmation = erase_lesson_work_picker();
-        // The question's "No" is its last row. Put the row that erases first, so that a second tap
-        // on the same spot can't hit it.
+        // The question's "No" is its last row. Move the erasing row to the top, so that a second
+        // tap on the same spot can't hit it.
         let is_asking = self.work_question.is_open();
         self.overlays.open(if is_asking { confirmation.reversed() } else { confirmation });
     }
