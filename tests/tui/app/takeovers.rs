@@ -200,6 +200,12 @@ fn columns_are_as_wide_as_in_the_log_grid_if_names_are_long() {
 }
 
 #[test]
+fn vote_grid_stays_if_the_table_would_cut_two_commands_to_the_same_name() {
+    let mut tui = takeover_after(&["A0 0.0 1 transfer1", "A1 0.0 2 transfer2"]);
+    tui.does_not_show(HEADING).shows("0.0 transfer2");
+}
+
+#[test]
 fn screen_reader_gets_the_table_in_words() {
     let words = takeover_after(&["A0 0.0 1 A", "A0 0.0 3 C"]).description();
     let table = "Reported in phase 1:\nA0 reported A for slot 1 and C for slot 3.\n\

@@ -14,6 +14,7 @@
 
 use std::collections::BTreeSet;
 
+use itertools::{Itertools, iproduct};
 use ratatui::layout::Size;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span, Text};
@@ -30,7 +31,8 @@ pub(crate) const HEADING: &str = "Reported in phase 1";
 /// The rows of the heading, the slot numbers and the forced commands.
 const FIXED_ROWS: usize = 3;
 
-/// Returns the table of reports, or `None` if `scene` has none or it doesn't fit in `size`.
+/// Returns the table of reports, or `None` if `scene` has none or it doesn't fit in `size`. The
+/// table doesn't fit either if its columns would cut two commands to the same name.
 ///
 /// If a log grid of the same width is drawn nearby, the table has the same slots as that grid.
 /// Otherwise it has the last reported slots that fit.
@@ -50,6 +52,11 @@ pub(crate) fn report_table(
         last_slots(&reported, log_column_count(run_view, size.width))?
     };
     let name = |command| log_cell_span(run_view, LogCell::Performed(command), cell_width).content;
+    let votes =
+        iproduct!(table.reports.values(), &slots).filter_map(|(votes, slot)| votes.get(slot));
+    if !votes.map(|vote| vote.command).unique().map(name).all_unique() {
+        return None;
+    }
     let row = |label: String, cell: &dyn Fn(&Slot) -> Option<Span<'static>>| {
         let cells = slots.iter().map(|slot| cell(slot).unwrap_or(Span::styled("·", DIM)));
         log_row(Span::styled(label, BOLD), cells, cell_width)
