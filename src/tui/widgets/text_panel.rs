@@ -262,13 +262,15 @@ fn with_say_cut(
 ) -> Vec<Line<'static>> {
     let without_say = TextPanel { markdown: text.ask.clone(), ..text.clone() };
     let last_rows = rows_above_choices(&without_say, area.width, banner_width);
-    let needed_rows = rows.len() + usize::from(fewest_choice_rows(&text.choices, area.width));
-    if needed_rows <= area.height.into() || rows.len() <= last_rows.len() {
+    let fewest_rows = fewest_choice_rows(&text.choices, area.width);
+    if rows.len() + usize::from(fewest_rows) <= area.height.into() || rows.len() <= last_rows.len()
+    {
         return rows;
     }
     let spare_rows = usize::from(area.height).saturating_sub(last_rows.len());
-    // The `say` has to be cut anyway, so the choices keep all their rows.
-    let choice_rows = choices_height(&text.choices, area.width);
+    // The `say` has to be cut anyway, so show all the choices if they fit beside the warning.
+    let all_rows = choices_height(&text.choices, area.width);
+    let choice_rows = if usize::from(all_rows) < spare_rows { all_rows } else { fewest_rows };
     if spare_rows <= choice_rows.min(MIN_CHOICE_ROWS).into() {
         return last_rows;
     }

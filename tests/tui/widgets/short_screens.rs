@@ -118,6 +118,7 @@ fn choices_scroll_before_the_text_is_cut_and_each_can_be_read_whole() {
         let is_cut = text.matches("word").count() < say_rows;
         assert_eq!(text.contains(CUT_OFF_TEXT), is_cut, "{text}");
         assert!(!is_cut || say_rows > 3, "{text}");
+        assert!(text.contains("word") || text.contains("EndD"), "{text}");
         for end in ["EndA", "EndB", "EndC", "EndD"] {
             tui.press("down").shows(end);
         }
