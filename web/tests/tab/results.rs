@@ -180,6 +180,16 @@ fn warning_about_a_shared_id_appears_once_the_question_is_answered() {
 }
 
 #[test]
+fn warning_about_a_shared_id_is_not_repeated_when_another_tab_claims_the_work() {
+    let browser = browser_after_logout();
+    let mut tab = open_file(&browser, LESSON.replace("Test lesson", "Other"));
+    browser.open("#fixture").tap("Yes, keep it");
+    tab.send(Event::Claims(browser.claims.take()));
+    assert!(!tab.text().contains(QUESTION), "{}", tab.text());
+    assert_eq!(tab.text().matches("same id as").count(), 1, "{}", tab.text());
+}
+
+#[test]
 fn confirmation_closes_when_another_tab_claims_the_work() {
     let browser = browser_after_logout();
     let mut tab = browser.open("#fixture");
