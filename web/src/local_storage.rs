@@ -199,8 +199,9 @@ impl LocalStorage {
         self.unwritten = keys;
     }
 
-    /// Forgets the retries that have succeeded. Call this when the user acts, because any retry that
-    /// raced with them has arrived by then. A later change by another tab builds on this tab's work.
+    /// Forgets the retries that have succeeded. Call this when the user acts in this tab or leaves
+    /// it, because any retry that raced with them has arrived by then. Until then, another tab's
+    /// change to such a run counts as a race, which at worst keeps one extra version of the run.
     pub(crate) fn forget_finished_retries(&mut self) {
         self.delayed.clone_from(&self.unwritten);
     }

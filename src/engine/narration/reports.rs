@@ -34,9 +34,9 @@ impl ReportTable {
     /// votes in two or more slots.
     ///
     /// Returns `None` if the narration compares competing votes, because the table doesn't show
-    /// their ballots. Also returns `None` if a slot without a forced command might not be free:
-    /// while a bug or an unsafe option is on, and once a reconfiguration has been requested, because
-    /// other acceptors may then decide that slot.
+    /// their ballots. Also returns `None` if a slot might wrongly look free. With a bug or an
+    /// unsafe option, the leader may ignore a report. After a request for a reconfiguration,
+    /// other acceptors may decide the slot.
     pub(crate) fn new<'a>(steps_newest_first: impl Iterator<Item = &'a Step>) -> Option<Self> {
         let mut steps = steps_newest_first.peekable();
         let takeover = *steps.peek()?;

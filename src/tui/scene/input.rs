@@ -32,8 +32,8 @@ pub struct SceneInput<'a> {
     /// Whether to leave out the notes below the cluster, because they would distract from the run's
     /// captions.
     pub hides_notes: bool,
-    /// Whether to leave out the verdict "may stall", because it would distract from the violation of
-    /// safety that the run demonstrates.
+    /// Whether to leave out the verdict "may stall", because it would distract from the violation
+    /// of safety that the run demonstrates.
     pub hides_risk_of_stall: bool,
     /// Whether the user has turned on the preview of the outcome of `next_action`.
     pub shows_outcome: bool,

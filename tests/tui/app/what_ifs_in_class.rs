@@ -1,5 +1,5 @@
-//! Each row of the table of what-ifs in `docs/teaching.md` shows what it promises on slide 36, where
-//! A has just become chosen.
+//! Each row of the table of what-ifs in `docs/teaching.md` shows what it promises on slide 36,
+//! where A has just become chosen.
 
 use itertools::Itertools;
 use paxoscope::engine::sim::Action;
