@@ -24,7 +24,7 @@ use crate::engine::narration::{LogCell, ReportTable};
 use crate::engine::protocol::{CommandId, Slot};
 use crate::tui::scene::Scene;
 use crate::tui::widgets::text::heading_line;
-use crate::tui::widgets::theme::{BOLD, DIM, PLAIN, SELECTED, command_colors};
+use crate::tui::widgets::theme::{BOLD, DIM, PLAIN, command_colors};
 
 /// The text of the table's first line.
 pub(crate) const HEADING: &str = "Reported in phase 1";
@@ -71,7 +71,8 @@ pub(crate) fn report_table(
         })
     }));
     text.push_line(row("forced".to_owned(), &|slot| {
-        Some(Span::styled(name(*table.forced.get(slot)?), SELECTED.patch(BOLD)))
+        let command = *table.forced.get(slot)?;
+        Some(Span::styled(name(command), command_colors(command).as_text().underlined()))
     }));
     if *slots.first()? < table.gc_slot && text.height() < size.height.into() {
         text.push_line(Line::styled(format!("skips slots below {}", table.gc_slot), DIM));
