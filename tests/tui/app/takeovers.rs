@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 use paxoscope::engine::narration::{ViewOptions, narrate_step};
 use paxoscope::engine::protocol::{AcceptorId, Bug, LeaderId, Message, PValue, ProcessId};
 use paxoscope::engine::sim::Action;
@@ -78,11 +78,7 @@ fn promises_of_winner(tui: &Tui) -> Option<(LeaderId, BTreeMap<AcceptorId, BTree
 fn expected_rows(tui: &Tui) -> Option<Rows> {
     let (id, promises) = promises_of_winner(tui)?;
     let reported: BTreeSet<_> = promises.values().flatten().map(|vote| vote.slot).collect();
-    let sentence = narrate_step(&ViewOptions::default(), tui.run_tree().last_step()?);
-    if reported.len() < 2
-        || sentence.contains("the highest")
-        || !tui.world().context().is_correct_paxos()
-    {
+    if reported.len() < 2 || !tui.world().context().is_correct_paxos() {
         return None;
     }
     let mut rows = Rows::new();
@@ -96,6 +92,19 @@ fn expected_rows(tui: &Tui) -> Option<Rows> {
     let cells = forced.map(|slot| (slot.0, leader.proposals[slot].to_string()));
     rows.insert("forced".to_owned(), cells.collect());
     Some(rows)
+}
+
+/// Returns the slots in which the last step's winner has heard of votes for different commands.
+fn contested_slots(tui: &Tui) -> BTreeSet<u32> {
+    let (id, promises) = promises_of_winner(tui).unwrap();
+    let gc_slot = tui.world().leader(id).unwrap().state.gc_slot;
+    let votes = promises.values().flatten().filter(|vote| vote.slot >= gc_slot);
+    let commands = votes.map(|vote| (vote.slot.0, vote.command)).unique();
+    commands.map(|(slot, _)| slot).duplicates().collect()
+}
+
+fn last_sentence(tui: &Tui) -> String {
+    narrate_step(&ViewOptions::default(), tui.run_tree().last_step().unwrap())
 }
 
 /// Asserts that `screen` shows the part of the `expected` table that is in its columns, and marks
@@ -142,13 +151,36 @@ pub(super) fn make_random_move_or_wipe(tui: &mut Tui, rng: &mut Rng) {
     }
 }
 
+/// Returns a sandbox in which each leader has a proposal of its own for the first few slots, and
+/// both have won some votes. The leaders hear from the same acceptors only by chance.
+fn random_sandbox_with_rivals(rng: &mut Rng) -> Tui {
+    let mut tui = random_sandbox(rng);
+    for leader in ["L0", "L1"] {
+        let acceptors = tui.world().cluster().acceptors().sorted_by_cached_key(|_| rng.next_u64());
+        let quorum = acceptors.take(usize::from(tui.world().cluster().acceptors / 2 + 1));
+        let quorum = quorum.collect_vec();
+        let slots = 1..=2 + rng.next_below(2);
+        let proposals = slots.clone().map(|slot| format!("propose {leader} {slot} put k {leader}"));
+        let election =
+            [format!("elect {leader}"), format!("phase1 {leader} {}", quorum.iter().join(" "))];
+        let votes =
+            slots.map(|slot| format!("phase2 {leader} {slot} {}", rng.pick(&quorum).unwrap()));
+        for action in chain!(proposals, election, votes) {
+            tui.enter(":", &action).press("esc");
+        }
+        tui.enter(":", "drop all").press("esc");
+    }
+    tui
+}
+
 #[test]
 fn table_appears_at_a_takeover_of_several_slots_and_shows_what_was_reported() {
-    let (mut tables, mut other_wins) = (0, 0);
+    // The numbers of tables with no contested slot, with one, and with several.
+    let (mut tables, mut other_wins) = ([0; 3], 0);
     for seed in seeds(scaled_case_count(150)) {
         println!("seed {seed}");
         let mut rng = Rng::new(seed);
-        let mut tui = random_sandbox(&mut rng);
+        let mut tui = rng.pick(&[random_sandbox, random_sandbox_with_rivals]).unwrap()(&mut rng);
         tui.size = *rng.pick(&[(100, 30), (110, 50), (175, 36), (211, 50)]).unwrap();
         for _ in 0..400 {
             make_random_move_or_wipe(&mut tui, &mut rng);
@@ -157,14 +189,20 @@ fn table_appears_at_a_takeover_of_several_slots_and_shows_what_was_reported() {
                 assert_eq!(tui.scene().reports, None, "{}", tui.text());
                 continue;
             };
-            tables += 1;
+            let (contested, sentence) = (contested_slots(&tui).len(), last_sentence(&tui));
+            tables[contested.min(2)] += 1;
+            assert!(contested == 1 || !sentence.contains("the highest"), "{sentence}");
+            assert!(contested == 0 || !sentence.contains("as reported"), "{sentence}");
             let screen = tui.text();
             assert_eq!(Some(assert_table(&screen, &expected)), slots_of_log_grid(&screen));
-            let last_reported = expected.values().flat_map(BTreeMap::keys).max();
-            assert_eq!(assert_table(&phone_text(&tui), &expected).last(), last_reported);
+            let slot = tui.scene().run_view.current_slot.unwrap().0;
+            let is_reported = expected.values().any(|cells| cells.contains_key(&slot));
+            let slots_on_phone = assert_table(&phone_text(&tui), &expected);
+            assert!(slots_on_phone.contains(&slot) || !is_reported, "{}", phone_text(&tui));
         }
     }
-    assert_default_seeds_cover(tables > 20 && other_wins > 20, (tables, other_wins));
+    let has_each_kind = tables[0] > 20 && tables[1] > 0 && tables[2] > 0;
+    assert_default_seeds_cover(has_each_kind && other_wins > 20, (tables, other_wins));
 }
 
 /// Returns a sandbox in which L1 has just won with the promises of A0 and A1. Before that, each of
@@ -191,6 +229,55 @@ fn vote_that_loses_is_crossed_out() {
         buf.content.iter().filter(|cell| cell.modifier.contains(Modifier::CROSSED_OUT));
     let names: String = crossed_out.map(|cell| cell.symbol().trim()).collect();
     assert_eq!(names, "AB", "{}", tui.text());
+}
+
+/// Returns a sandbox in which L1 has just won, after the leaders have competed for the first
+/// `contested` of `slots` slots. In each of those, A0's vote for L0's command beats A1's for L1's.
+fn contested_takeover(contested: u32, slots: u32) -> Tui {
+    let mut tui = sandbox_after("elect L1; phase1 L1 A1 A2");
+    for slot in 1..=contested {
+        tui.apply(&format!("propose L1 {slot} put k v; phase2 L1 {slot} A1"));
+    }
+    tui.apply("elect L0 1.0; phase1 L0 A0 A2");
+    for slot in 1..=slots {
+        tui.apply(&format!("propose L0 {slot} put k v; phase2 L0 {slot} A0"));
+    }
+    tui.apply("elect L1 2.1; phase1 L1 A0 A1").resize(100, 30);
+    tui
+}
+
+#[test]
+fn sentence_names_the_highest_vote_only_if_one_slot_is_contested() {
+    for (contested, sentence) in [
+        (0, "L1 wins. It must propose A for slot 1 and B for slot 2, as reported."),
+        (1, "L1 wins. It must propose B: the highest vote reported is ⟨1.0, 1, B⟩."),
+        (2, "L1 wins. It must propose C for slot 1 and D for slot 2."),
+    ] {
+        let tui = contested_takeover(contested, 2);
+        assert_eq!(last_sentence(&tui), sentence);
+        assert_table(&tui.text(), &expected_rows(&tui).unwrap());
+    }
+}
+
+#[test]
+fn table_shows_a_contested_slot_that_many_others_follow() {
+    for contested in [1, 2] {
+        let tui = contested_takeover(contested, 20);
+        for screen in [tui.text(), phone_text(&tui)] {
+            let slots = assert_table(&screen, &expected_rows(&tui).unwrap());
+            assert!(slots.contains(&contested), "{screen}");
+        }
+    }
+}
+
+#[test]
+fn table_on_a_phone_includes_the_slot_of_a_replaced_proposal() {
+    let mut tui = sandbox_after("elect L0; phase1 L0 A0 A1; propose L1 2 X");
+    for slot in 1..=18 {
+        tui.apply(&format!("propose L0 {slot} put k v; phase2 L0 {slot} A0"));
+    }
+    tui.apply("elect L1; phase1 L1 A0 A1").shows(", 2, B⟩");
+    assert!(assert_table(&phone_text(&tui), &expected_rows(&tui).unwrap()).contains(&2));
 }
 
 #[test]
