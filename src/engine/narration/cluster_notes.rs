@@ -1,6 +1,6 @@
 //! Notes on the cluster as a whole: what it is waiting for, a pending reconfiguration, outdated
-//! leaders, a repeated proposal, an abandoned command, or a lagging replica. The screen shows them
-//! with the narration.
+//! leaders, a repeated proposal, an abandoned command, or a lagging replica or acceptor. The screen
+//! shows them with the narration or in the boxes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,11 +10,11 @@ use super::description::first_fitting_narration;
 use super::phrases::{MAX_LISTED, format_n_more, slot_list};
 use super::view_options::ViewOptions;
 use crate::engine::protocol::{
-    ClientBranch, CommandId, CommanderBranch, Configuration, HandlerBranch, Leader, LeaderBranch,
-    LeaderId, Op, PValue, Phase, ProcessId, QuorumTally, Replica, Slot,
+    AcceptorId, ClientBranch, CommandId, CommanderBranch, Configuration, HandlerBranch, Leader,
+    LeaderBranch, LeaderId, Message, Op, PValue, Phase, ProcessId, QuorumTally, Replica, Slot,
 };
 use crate::engine::sim::{
-    Action, AwaitedReply, ProcessField, State, Step, WaitCause, WaitForReply, World,
+    Action, AwaitedReply, Envelope, ProcessField, State, Step, WaitCause, WaitForReply, World,
 };
 use crate::engine::wording::{format_count, join_with_and};
 
@@ -138,6 +138,30 @@ pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
         leader.active && tally.is_reached() && world.context().quorums_intersect()
     };
     world.leaders().iter().filter(|node| node.up).map(|node| &*node.state).filter(is_outdated)
+}
+
+/// Returns `true` if the cluster has moved on without `acceptor`, only because messages are delayed.
+///
+/// At least two requests that would be news to the acceptor must be deliverable, and their leaders
+/// must have completed those phases without it. One such request is normal, because a leader waits
+/// only for a quorum.
+pub fn is_acceptor_lagging(state: &State, acceptor: AcceptorId) -> bool {
+    let (world, history) = (&state.world, state.history());
+    let promised = world.promised_ballot(acceptor);
+    let is_late = |request: &&Envelope| match request.message {
+        Message::P1a { ballot } => Some(ballot) > promised && history.has_ballot_won(ballot),
+        Message::P2a { pvalue } => {
+            Some(pvalue.ballot) >= promised
+                && history.has_commander_decided(&pvalue)
+                && !history.voters(&pvalue).contains(acceptor)
+        }
+        _ => false,
+    };
+    let leaders = world.cluster().leaders().map(ProcessId::from);
+    let requests = leaders
+        .filter(|&leader| world.can_send(leader, acceptor.into()))
+        .flat_map(|leader| world.network().messages_on_link(leader, acceptor.into()));
+    requests.filter(is_late).nth(1).is_some()
 }
 
 /// If `step` starts phase 2 for slots that are already chosen, explains why the leader does that.

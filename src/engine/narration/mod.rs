@@ -40,7 +40,7 @@ pub use violation::{SafetyStatus, describe_violation};
 
 // Public only for the application and its tests.
 #[doc(hidden)]
-pub use cluster_notes::{outdated_leaders, pending_configuration_note};
+pub use cluster_notes::{is_acceptor_lagging, outdated_leaders, pending_configuration_note};
 #[doc(hidden)]
 pub use description::SUMMARY_WIDTH;
 #[doc(hidden)]

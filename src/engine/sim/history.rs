@@ -29,6 +29,8 @@ pub struct History {
     commander_counts: SharedMap<PValue, u32>,
     /// The number of scouts spawned for each ballot.
     scout_counts: SharedMap<Ballot, u32>,
+    /// The ballots with which a leader has completed phase 1.
+    winning_ballots: SharedSet<Ballot>,
     /// The contents of all `decision` messages sent.
     decided_commands: SharedSet<(Slot, CommandId)>,
     /// The pvalues whose commanders have counted a quorum of votes.
@@ -120,6 +122,9 @@ impl History {
             (_, HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot })) => {
                 *self.scout_counts.entry(ballot).or_default() += 1;
             }
+            (_, HandlerBranch::Leader(LeaderBranch::Adopted { ballot })) => {
+                self.winning_ballots.insert(ballot);
+            }
             (
                 ProcessId::Replica(replica),
                 HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, .. }),
@@ -190,6 +195,11 @@ impl History {
     /// Returns `true` if a quorum has accepted exactly `pvalue`.
     pub(crate) fn is_pvalue_chosen(&self, pvalue: &PValue) -> bool {
         self.includes_quorum(self.voters(pvalue), pvalue.slot)
+    }
+
+    /// Returns `true` if a leader has ever completed phase 1 with `ballot`.
+    pub(crate) fn has_ballot_won(&self, ballot: Ballot) -> bool {
+        self.winning_ballots.contains(&ballot)
     }
 
     /// Returns `true` if the commander of `pvalue` has counted a quorum and sent its decision.

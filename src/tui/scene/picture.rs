@@ -155,6 +155,9 @@ pub struct NameView {
     pub is_selected: bool,
 }
 
+/// The status of a [lagging](ProcessBox::is_lagging) acceptor, from longest to shortest.
+pub(crate) const LAGGING_WORDINGS: [&str; 2] = ["messages are delayed", "lagging"];
+
 /// The box of a replica, a leader or an acceptor.
 pub struct ProcessBox {
     /// Its name.
@@ -180,6 +183,9 @@ pub struct ProcessBox {
     /// The process's status, such as `waiting for slot 2`, in several versions from longest to
     /// shortest.
     pub status_wordings: Vec<String>,
+    /// Whether the box says that this acceptor's messages are delayed. Such a box has no badge and
+    /// no other status.
+    pub is_lagging: bool,
     /// The replies that a leader is counting.
     pub tally: Option<Tally>,
     /// A passive leader's failure detector, and the virtual time until it expires.

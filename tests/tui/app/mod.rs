@@ -13,6 +13,7 @@ mod found_counterexamples;
 mod fuzz;
 mod history;
 mod keymap;
+mod lagging_acceptors;
 mod lesson_results;
 mod lessons;
 mod long_lists;

@@ -17,7 +17,8 @@ use crate::engine::sim::{Detail, Envelope, Machine, Notation, ProcessField};
 use crate::engine::wording::join_with_and;
 use crate::tui::scene::box_contents::VisibleField;
 use crate::tui::scene::picture::{
-    ClientView, ClusterPicture, MessageState, MessageView, NodeBadge, ProcessBox, Rejection,
+    ClientView, ClusterPicture, LAGGING_WORDINGS, MessageState, MessageView, NodeBadge, ProcessBox,
+    Rejection,
 };
 use crate::tui::scene::{MainContent, Scene};
 use crate::tui::widgets::text::role_name;
@@ -107,6 +108,7 @@ fn describe_node(node: &ProcessBox, picture: &ClusterPicture<'_>) -> String {
         if picture.mode.is_free_play() { MAX_ENTRIES_IN_FREE_PLAY } else { usize::MAX };
     details.extend(node.fields.iter().map(|field| describe_field(field, max_entries)));
     details.extend(match &node.stored_and_lost_fields {
+        None if node.is_lagging => Some(LAGGING_WORDINGS[0].to_owned()),
         None => node.status_wordings.first().cloned(),
         Some((on_disk, _)) if on_disk.is_empty() => Some("nothing on disk".to_owned()),
         Some((on_disk, _)) => Some(format!("on disk: {}", join_with_and(on_disk))),
