@@ -123,28 +123,12 @@ fn passive_leader_follows_only_the_steps_that_deliver_to_it() {
     assert!(shows_slot_1(tui.apply("deliver R0>L1")), "{}", tui.text());
 }
 
-/// Returns a sandbox with five acceptors, in which the minority has voted for C in slot 3, and the
-/// majority has just made R1 perform D there.
-fn partitioned_sandbox() -> Tui {
-    let mut tui = Tui::sandbox(Cluster { acceptors: 5, clients: 2, ..Cluster::default() });
-    tui.press("> > > n L 0 space A 0 space A 1 space R 0 space C 0 enter");
-    tui.press("s enter s enter > > > s enter");
-    tui.repeat(">", 5).shows("performs D");
-    tui
-}
-
 #[test]
 fn minority_shows_its_own_vote_in_the_slot_that_the_majority_has_filled() {
-    let screen = DrawnScreen::of(&partitioned_sandbox());
+    let mut tui = Tui::sandbox(Cluster { acceptors: 5, clients: 2, ..Cluster::default() });
+    tui.press("> > >").apply("partition L0 A0 A1 R0 C0 | L1 A2 A3 A4 R1");
+    // The minority votes for C in slot 3, and the majority then makes R1 perform D there.
+    tui.press("s enter s enter > > > s enter").repeat(">", 5).shows("performs D");
+    let screen = DrawnScreen::of(&tui);
     assert_eq!(screen.box_contents(AcceptorId(0).into()).matches(",3,C⟩").count(), 1, "{screen}");
-}
-
-#[test]
-fn client_outside_the_partition_is_drawn_with_most_acceptors() {
-    let tui = partitioned_sandbox();
-    let sides = tui.scene().picture.sides;
-    let side_of = |name: &str| {
-        sides.iter().position(|side| side.processes.contains(&name.parse().unwrap())).unwrap()
-    };
-    assert_eq!(["C0", "C1"].map(side_of), ["A0", "A4"].map(side_of));
 }

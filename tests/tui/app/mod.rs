@@ -22,6 +22,7 @@ mod message_digits;
 mod model_checker;
 mod mouse;
 mod options_menu;
+mod partitioned_clients;
 mod plots;
 mod preemption;
 mod promised_effects;
