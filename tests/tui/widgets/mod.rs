@@ -20,4 +20,5 @@ mod rejections;
 mod sequence_diagram;
 mod short_screens;
 mod snapshots;
+mod wide_names;
 mod wires;
