@@ -5,6 +5,7 @@ import { test } from "node:test"
 import { DESKTOP, PHONE, PHONE_LANDSCAPE, TABLET, gridText, open, openBeside, paste, positionOf, press, site, tap, waitForText } from "./chromium.mjs"
 
 const QUESTION = "Is this your work? 1 of 5 exercises finished"
+const PROMPT = "type the word erase"
 
 const logOut = page => openBeside(page, "logout")
 const waitForQuestion = page => waitForText(page, QUESTION, "#description")
@@ -15,6 +16,9 @@ async function visit(page, fragment) {
   return other
 }
 
+const isPrompting = async page => (await page.textContent("#text")).includes(PROMPT)
+const storedWork = page => page.evaluate(() => localStorage.getItem("paxoscope/1/progress/roles"))
+
 // Returns a tab that shows the result after one answer.
 async function resultAfterAnswer(device) {
   const page = await open("#roles/6", device)
@@ -24,7 +28,7 @@ async function resultAfterAnswer(device) {
 
 async function copiedCode(page) {
   await page.click("#copy")
-  await waitForText(page, "Copied your result")
+  await waitForText(page, "Copied your result", "#description")
   return (await paste(page)).match(/\]\nResult ([0-9a-f]{10}), made \d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ\.\n$/)[1]
 }
 
@@ -56,21 +60,6 @@ test("after a logout, the lesson asks whose the work is until it gets an answer"
   assert.doesNotMatch(await gridText(await visit(first, "#roles")), /Is this your work/)
 })
 
-test("the next student erases the work, and gets another code", async () => {
-  const first = await resultAfterAnswer()
-  const code = await copiedCode(first)
-  await first.close()
-  await logOut(first)
-  const page = await visit(first, "#roles")
-  await waitForQuestion(page)
-  await press(page, "n", "y")
-  await page.goto(`${site.url}#roles/8`)
-  await waitForText(page, "8 of")
-  await press(page, "1", "End")
-  assert.match(await gridText(page), /Page 6, skipped/)
-  assert.notEqual(await copiedCode(page), code)
-})
-
 test("holding Enter on Continue doesn't claim the work", async () => {
   const page = await resultAfterAnswer()
   await logOut(page)
@@ -81,27 +70,77 @@ test("holding Enter on Continue doesn't claim the work", async () => {
 })
 
 for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE, "sideways phone": PHONE_LANDSCAPE, tablet: TABLET })) {
-  test(`${name}: a second tap on the spot of "No" doesn't erase the work`, async () => {
+  const tapAt = (page, spot) => device.hasTouch ? page.touchscreen.tap(...spot) : page.mouse.click(...spot)
+
+  // Returns a point on the answer `label`. On a button, it lies at `share` of the button's height.
+  async function spotOf(page, label, share = 0.5) {
+    if (device === DESKTOP) return positionOf(page, label)
+    const { x, y, height } = await page.locator("#text button", { hasText: label }).boundingBox()
+    return [x + 40, y + share * height]
+  }
+
+  // Returns a tab that asks the question, and the code of the work that it asks about.
+  async function questionAfterLogout() {
     const page = await resultAfterAnswer(device)
+    const code = await copiedCode(page)
     await logOut(page)
+    await page.bringToFront()
     await waitForQuestion(page)
-    const isConfirming = async () => (await page.textContent("#text")).includes("Erase the answers")
-    async function spotOfNo(share) {
-      if (device === DESKTOP) return positionOf(page, "No, someone")
-      const { x, y, height } = await page.locator("#text button", { hasText: "No, someone" }).boundingBox()
-      return [x + 40, y + share * height]
+    return [page, code]
+  }
+
+  test(`${name}: after "No", a tap on the spot of either answer keeps the work`, async () => {
+    const [page, code] = await questionAfterLogout()
+    for (const hasNotice of [false, true]) {
+      for (const label of ["Yes, keep it", "No, someone"]) {
+        for (const share of [0.05, 0.5, 0.95]) {
+          // A refused key shows a notice, which moves the rows.
+          if (hasNotice) await press(page, "x")
+          const spots = [await spotOf(page, "No, someone", share), await spotOf(page, label, share)]
+          await tapAt(page, spots[0])
+          assert(await isPrompting(page))
+          if (hasNotice) await press(page, "Enter")
+          await tapAt(page, spots[1])
+          assert.match(await storedWork(page), /Picked/)
+          if (await isPrompting(page)) await press(page, "Escape")
+        }
+      }
     }
-    // A refused key shows a notice, which moves the rows.
-    for (const [keys, share] of [[[], 0.05], [[], 0.95], [["x"], 0.05], [["x"], 0.95]]) {
-      await press(page, ...keys)
-      const spot = await spotOfNo(share)
-      await page.mouse.click(...spot)
-      assert(await isConfirming())
-      await page.mouse.click(...spot)
-      assert.match(await page.evaluate(() => localStorage.getItem("paxoscope/1/progress/roles")), /Picked/)
-      if (await isConfirming()) await press(page, "Escape")
-    }
+    await press(page, "y")
+    assert.equal(await copiedCode(page), code)
   })
+
+  test(`${name}: after "No", the keys that confirm keep the work, and the result can't be copied`, async () => {
+    const [page, code] = await questionAfterLogout()
+    for (const key of ["y", "n", "Enter", "Space"]) {
+      await press(page, "n", key, key, "Enter")
+      assert(await isPrompting(page))
+      assert(!await page.isVisible("#copy"))
+      assert.match(await storedWork(page), /Picked/)
+      await press(page, "Escape")
+    }
+    await press(page, "y")
+    assert.equal(await copiedCode(page), code)
+  })
+
+  for (const means of ["keys", device.hasTouch ? "touch" : "mouse"]) {
+    test(`${name}: the next student erases the work by ${means}, and gets another code`, async () => {
+      const [page, code] = await questionAfterLogout()
+      if (means === "keys") {
+        await press(page, "n", ..."erase", "Enter")
+      } else {
+        await tapAt(page, await spotOf(page, "No, someone"))
+        // A keyboard on the screen sends text instead of keys, and may capitalize it.
+        await (device.hasTouch ? page.keyboard.insertText("Erase ") : page.keyboard.type("erase"))
+        await page.locator("#bar button:visible", { hasText: "erase" }).click()
+      }
+      await page.goto(`${site.url}#roles/8`)
+      await waitForText(page, "8 of", "#description")
+      await press(page, "1", "End")
+      assert.match(await page.textContent("#description"), /Page 6, skipped/)
+      assert.notEqual(await copiedCode(page), code)
+    })
+  }
 }
 
 test("a tab that stays open during a logout asks too, and stops when another tab has the answer", async () => {

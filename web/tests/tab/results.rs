@@ -6,7 +6,7 @@ use paxoscope_web::{Event, Layout};
 use super::browser::{Browser, LESSON, TestTab};
 
 const QUESTION: &str = "Is this your work?";
-const CONFIRMATION: &str = "Erase the answers";
+const CONFIRMATION: &str = "type the word erase";
 
 /// Returns a browser in which someone has answered a question, and has then logged out.
 fn browser_after_logout() -> Browser {
@@ -87,9 +87,25 @@ fn work_that_is_in_doubt_is_erased_only_after_a_confirmation() {
     let mut tab = browser.open("#fixture");
     // In a lesson, these keys would show the result and leave it.
     tab.press("end enter enter");
-    assert!(tab.text().contains("Is this your work?"), "{}", tab.text());
+    assert!(tab.text().contains("Nothing was erased"), "{}", tab.text());
+    for word in ["y", "yes", "eras", "erased", "don't erase", "quit", "crash A0"] {
+        tab.press("esc n");
+        tab.send(Event::Paste(word.to_owned()));
+        tab.press("enter");
+        assert!(tab.text().contains("Nothing was erased"), "{word}\n{}", tab.text());
+        assert_eq!(tab.response.screen.result, None);
+    }
     assert_eq!(browser.stored("progress/fixture"), stored);
-    tab.press("down down enter y end");
+    tab.press("esc n e r a s e enter end");
+    assert!(tab.text().contains("1 question: 1 skipped"), "{}", tab.text());
+}
+
+#[test]
+fn word_that_erases_may_be_pasted_and_capitalized() {
+    let mut tab = browser_after_logout().open("#fixture");
+    tab.press("n");
+    tab.send(Event::Paste("Erase ".to_owned()));
+    tab.press("enter end");
     assert!(tab.text().contains("1 question: 1 skipped"), "{}", tab.text());
 }
 
@@ -107,15 +123,15 @@ fn only_y_or_a_selected_row_claims_the_work() {
         ("enter", false),
         ("x", false),
         ("down space", false),
-        ("n enter enter", false),
-        ("n n enter", false),
+        ("n enter esc enter", false),
+        ("n y enter esc enter", false),
         ("down n esc enter", false),
         ("? esc enter", false),
-        ("n ? esc esc enter", false),
+        ("n ? esc enter", false),
         ("y", true),
         ("up y", true),
         ("down enter", true),
-        ("n n ? esc y", true),
+        ("n esc ? esc y", true),
     ] {
         let browser = browser_after_logout();
         let stored = browser.stored("progress/fixture");
@@ -130,7 +146,7 @@ fn only_y_or_a_selected_row_claims_the_work() {
 }
 
 #[test]
-fn second_click_on_the_same_cell_never_erases_the_work() {
+fn click_after_a_no_never_erases_the_work() {
     let click = |tab: &mut TestTab, (x, y): (u16, u16)| {
         let area = tab.response.screen.areas.iter().find(|area| {
             (area.x..area.x + area.width).contains(&x)
@@ -140,7 +156,7 @@ fn second_click_on_the_same_cell_never_erases_the_work() {
     };
     let browser = browser_after_logout();
     let stored = browser.stored("progress/fixture");
-    // A notice makes the question's popup taller than that of the confirmation.
+    // A notice moves the rows of the question.
     for (rows, notice_rows) in (24..26).flat_map(|rows| (0..7).map(move |count| (rows, count))) {
         let mut tab = browser.open("#fixture");
         tab.send(Event::Resize(Layout::Full { sandbox_size: (80, rows), slide_size: (80, rows) }));
@@ -149,13 +165,18 @@ fn second_click_on_the_same_cell_never_erases_the_work() {
                 tab.send(Event::Notice(vec!["News."; notice_rows].join("\n")));
             }
             let grid = tab.grid();
-            let cell = (0..).zip(grid.lines()).find_map(|(y, row)| {
-                Some((row.split_once(label)?.0.chars().count() as u16 + 2, y))
-            });
-            click(&mut tab, cell.expect(label));
+            let cell_of = |text: &str| {
+                let cell = (0..).zip(grid.lines()).find_map(|(y, row)| {
+                    Some((row.split_once(text)?.0.chars().count() as u16 + 2, y))
+                });
+                cell.expect(text)
+            };
+            click(&mut tab, cell_of(label));
             assert!(tab.text().contains(CONFIRMATION), "{label}\n{grid}");
-            click(&mut tab, cell.expect(label));
-            assert_eq!(browser.stored("progress/fixture"), stored, "{label}\n{grid}");
+            for text in ["Yes, keep", label] {
+                click(&mut tab, cell_of(text));
+                assert_eq!(browser.stored("progress/fixture"), stored, "{label}\n{grid}");
+            }
             if tab.text().contains(CONFIRMATION) {
                 tab.press("esc");
             }
@@ -166,7 +187,7 @@ fn second_click_on_the_same_cell_never_erases_the_work() {
 #[test]
 fn warning_about_a_shared_id_appears_once_the_question_is_answered() {
     const WARNING: &str = "same id as \"Test lesson\"";
-    for answer in ["y", "x ? esc n n y", "n y"] {
+    for answer in ["y", "x ? esc n esc y", "n e r a s e enter"] {
         let mut tab = open_file(&browser_after_logout(), LESSON.replace("Test lesson", "Other"));
         assert!(tab.text().contains(QUESTION), "{}", tab.text());
         tab.press(answer);

@@ -151,11 +151,11 @@ impl App {
     /// the command line, or into the FAQ if it begins with `/`.
     #[must_use]
     pub fn paste(&mut self, text: &str) -> Vec<Effect> {
-        if self.work_question.is_open() {
-            return Vec::new();
-        }
         if self.overlay().and_then(Overlay::text_input).is_some() {
             self.overlays.paste(text);
+            return Vec::new();
+        }
+        if self.work_question.is_open() {
             return Vec::new();
         }
         let menu = if text.starts_with('/') { Menu::Faq } else { Menu::CommandLine };
