@@ -15,6 +15,8 @@ use std::process::{Command, Stdio};
 use std::time::Instant;
 use std::{env, fs, io};
 
+use paxoscope::engine::sim::rng::Rng;
+
 const RUNS_PER_COMMAND: usize = 9;
 /// The sizes of the inputs, as multiples of a usual one.
 const SCALES: [usize; 2] = [1, 10];
@@ -52,6 +54,7 @@ const FIXED_COMMANDS: &[(&str, &str)] = &[
     ("open a duel", "sandbox special/duel.ron --plain"),
     ("new-lesson from a duel", "new-lesson out/new.ron --from special/duel.ron"),
     ("check a partition of 396 machines", "check special/partition.ron"),
+    ("tally of 200 emails with screenshots", "tally special/inbox.mbox"),
 ];
 
 /// Returns the name and the arguments of each command that reads the files of [`write_inputs`].
@@ -159,7 +162,27 @@ fn write_inputs(program: &Program<'_>, scale: usize) -> io::Result<()> {
     fs::write(program.dir.join("special/partition.ron"), PARTITION)?;
     fs::write(program.dir.join("special/timetable.ron"), DUEL)?;
     program.run("simulate special/timetable.ron --save special/duel.ron")?;
-    write_results(program, 50 * scale)
+    write_results(program, 50 * scale)?;
+    write_mailbox(program)
+}
+
+/// Writes a mailbox of 200 emails, each with one result and an image of 200 kB.
+fn write_mailbox(program: &Program<'_>) -> io::Result<()> {
+    const BASE64: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    // The bytes of a compressed image look random.
+    let mut rng = Rng::new(0);
+    let mut line = || (0..76).map(|_| char::from(BASE64[rng.next_below(64)])).collect::<String>();
+    let image: String = (0..200_000 / 57).map(|_| line() + "\n").collect();
+    let email = |number| {
+        format!(
+            "From ann@example.edu Fri Jan  8 13:15:00 2027\n\
+             Content-Type: multipart/mixed; boundary=b\n\n--b\n\n\
+             roles/6, right on the first try: Who knows? [v427352]\n\
+             Result {number:010x}, made 2027-01-08T13:12:05Z.\n\
+             --b\nContent-Type: image/png\nContent-Transfer-Encoding: base64\n\n{image}--b--\n\n"
+        )
+    };
+    fs::write(program.dir.join("special/inbox.mbox"), (0..200).map(email).collect::<String>())
 }
 
 /// Writes a file for each of `students`, with their results in [`LESSONS_PER_STUDENT`] lessons.

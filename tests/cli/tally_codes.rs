@@ -22,7 +22,8 @@ fn result(student: u8, day: u8, outcome: &str, version: &str) -> String {
     )
 }
 
-fn tally(files: &[(&str, String)]) -> String {
+/// Returns the output for `files`, each of which is a name and its contents.
+pub(super) fn tally(files: &[(&str, String)]) -> String {
     let dir = tempdir().unwrap();
     for (name, text) in files {
         fs::write(dir.path().join(name), text).unwrap();

@@ -1,0 +1,145 @@
+//! `paxoscope tally` counts a mailbox like the emails in it, whichever program has written it.
+
+use std::fs;
+
+use itertools::Itertools;
+use paxoscope::engine::sim::rng::Rng;
+use tempfile::tempdir;
+
+use super::tally_codes::tally;
+use crate::common::binary::paxoscope;
+use crate::{full_case_count, seeds};
+
+/// The lines with which mail programs begin an email in a mailbox.
+const SEPARATORS: [&str; 7] = [
+    "From ann@example.edu Sun Jan  3 13:12:05 2027",
+    "From - Sun Jan 03 13:12:05 2027",
+    "From 1820461937253@xxx Sun Jan 03 13:12:05 +0000 2027",
+    "From ann@example.edu 2027-01-03T13:12:05Z",
+    "From MAILER-DAEMON",
+    "From ",
+    "From",
+];
+/// Text that a student may write, and that a mail program may leave unescaped.
+const REMARKS: [&str; 7] = [
+    "",
+    "From what I saw, page 2 was hard.\n",
+    "\nFrom 10:00:00 on, it was easy.\nPS: Thanks!\n\n",
+    "\nFrom my sent folder:\nFrom: Ann <ann@example.edu>\nSubject: Homework\n\n",
+    "From Ann\n",
+    "From Ann\nEmail: ann@example.edu\n\n",
+    "From\n",
+];
+
+fn result(student: usize) -> String {
+    format!(
+        "W: done\nw/1, wrong on the first try: Whence? (answered: From A{student}) [v111111]\n\
+         w/2, right on the first try: Quorums [v222222]\n\
+         Result 7f3a9c21e{student}, made 2027-01-03T13:12:05Z.\n"
+    )
+}
+
+/// Returns an email with the result of `student`, and with remarks before and after the result.
+fn random_email(student: usize, rng: &mut Rng) -> String {
+    let [before, after] = [(); 2].map(|()| *rng.pick(&REMARKS).unwrap());
+    // An editor may wrap a line of the result itself before the word "From".
+    let result = result(student).replace(" From", rng.pick(&[" From", "\nFrom"]).unwrap());
+    let text = format!("{before}{result}{after}");
+    // Wrap the lines in the middle of a word, so that nothing counts unless it has been decoded.
+    let encoded = |kind| {
+        let text = text.replace("first", "fir=\nst");
+        format!("Content-Type: text/{kind}\nContent-Transfer-Encoding: quoted-printable\n\n{text}")
+    };
+    let multipart = |kind, first: String, second: String| {
+        format!("Content-Type: multipart/{kind}; boundary=b\n\n--b\n{first}--b\n{second}--b--\n")
+    };
+    let attachment = format!("Content-Disposition: attachment\n{}", encoded("plain"));
+    match rng.next_below(4) {
+        0 => format!("From: ann@example.edu\nSubject: My\n result\n\n{text}"),
+        1 => format!("X-Mozilla-Status: 0001\n{}", encoded("plain")),
+        2 => multipart("alternative", encoded("plain"), encoded("html")),
+        _ => multipart("mixed", format!("\nHere it is.\n{before}"), attachment),
+    }
+}
+
+#[test]
+fn mailbox_has_every_result_whatever_its_name_its_separators_and_its_remarks() {
+    let expected = tally(&[("all.txt", (0..5).map(result).join(""))]);
+    for seed in seeds(full_case_count(60)) {
+        let mut rng = Rng::new(seed);
+        let mut emails = (0..5).map(|student| random_email(student, &mut rng)).collect_vec();
+        if rng.next_below(3) == 0 {
+            emails = emails.iter().map(|email| email.replace("\nFrom ", "\n>From ")).collect();
+        }
+        let separator = rng.pick(&SEPARATORS).unwrap();
+        let has_words = separator.split(' ').count() > 2;
+        // After such a separator, only a header that a program writes shows that an email begins.
+        let header =
+            if has_words && !separator.ends_with("05 2027") { "Received: by x\n" } else { "" };
+        let gap = rng.pick(&["", "\n"]).unwrap();
+        let text = emails.iter().map(|email| format!("{separator}\n{header}{email}{gap}")).join("");
+        let text = text.replace('\n', rng.pick(&["\n", "\r\n"]).unwrap());
+        let name = rng.pick(&["Homework", "Week 1.5", "inbox.mbox"]).unwrap();
+        assert_eq!(tally(&[(name, text.clone())]), expected, "seed {seed}: {name}\n{text}");
+    }
+}
+
+#[test]
+fn email_without_any_usual_header_counts_separately_after_a_date() {
+    let email = |student| format!("{}\nX-Label: 1\n\n{}", SEPARATORS[0], result(student));
+    let multipart = "Content-Type: multipart/mixed; boundary=b\n\n--b\n\nHi.\n--b--\n";
+    let output = tally(&[("inbox.mbox", format!("{multipart}{}{}", email(1), email(2)))]);
+    assert!(output.contains("Counted 2 results"), "{output}");
+}
+
+#[test]
+fn emails_that_were_pasted_into_a_text_file_all_count() {
+    let email = |student| format!("From: Ann\nSubject: Homework\n{}\n", result(student));
+    for first_line in ["From my inbox:", "From Tuesday", "From ann@example.edu", "From"] {
+        let text = format!("{first_line}\n{}", (0..3).map(email).join(""));
+        assert!(tally(&[("pasted", text)]).ends_with("Counted 3 results in 1 file.\n"));
+    }
+}
+
+#[test]
+fn one_note_counts_the_emails_without_a_result() {
+    let notes = |bodies: &[&str]| {
+        let email = |body| format!("{}\nFrom: bob@example.edu\n\n{body}\n", SEPARATORS[0]);
+        let output = tally(&[
+            ("a.mbox", format!("\n{}", bodies.iter().map(email).join(""))),
+            ("b.txt", result(9)),
+        ]);
+        output.split_once("Counted").unwrap().1.split_once('\n').unwrap().1.to_owned()
+    };
+    let result = &result(1);
+    assert_eq!(notes(&[result]), "");
+    assert_eq!(notes(&["See the picture.", result]), "Found no result in 1 email in a.mbox\n");
+    assert_eq!(notes(&["Hi.", result, ""]), "Found no result in 2 emails in a.mbox\n");
+    assert_eq!(notes(&["Hi.", "Hello."]), "Found no result in a.mbox\n");
+}
+
+#[test]
+fn index_in_the_folder_that_apple_mail_exports_is_skipped() {
+    let dir = tempdir().unwrap();
+    let folder = dir.path().join("Homework.mbox");
+    fs::create_dir(&folder).unwrap();
+    let mailbox = format!("{}\nSubject: Homework\n\n{}", SEPARATORS[0], result(1));
+    fs::write(folder.join("mbox"), mailbox).unwrap();
+    fs::write(folder.join("table_of_contents"), b"\0\x0d\xbb\xa0\0\0\0\x01").unwrap();
+    let output = paxoscope(dir.path(), &["tally", "Homework.mbox"]);
+    assert!(output.out.ends_with("Counted 1 result in 1 file.\n"), "{output:?}");
+    assert_eq!((output.code, output.err.as_str()), (Some(0), ""));
+}
+
+#[test]
+fn image_is_not_searched_for_a_result() {
+    for disposition in ["inline", "attachment"] {
+        let email = format!(
+            "Content-Type: multipart/mixed; boundary=b\n\n--b\n\n{}--b\nContent-Type: IMAGE/png\n\
+             Content-Disposition: {disposition}\n\n{}--b--\n",
+            result(1),
+            result(2)
+        );
+        assert!(tally(&[("a.eml", email)]).ends_with("Counted 1 result in 1 file.\n"));
+    }
+}
