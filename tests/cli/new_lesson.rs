@@ -450,6 +450,37 @@ fn copy_for_students_has_nothing_private_and_plays_like_its_source() {
 }
 
 #[test]
+fn check_accepts_a_lesson_beside_its_copy_for_students_until_the_lesson_changes() {
+    let without_notes =
+        r#"Lesson(format: 1, id: "roles", title: "Quiz", pages: [Page(title: "Who?", say: "I.")])"#;
+    for (source, copy) in [(LESSON_WITH_NOTES, "copy.ron"), (without_notes, "q-for-students.ron")] {
+        let dir = tempdir().unwrap();
+        let check = |files: &[&str]| paxoscope(dir.path(), &[&["check"], files].concat());
+        fs::write(dir.path().join("q.ron"), source).unwrap();
+        copy_for_students(dir.path(), copy, "q.ron");
+        for files in [&["q.ron", copy][..], &[copy, "q.ron"], &["q.ron"], &[copy]] {
+            let output = check(files);
+            assert_eq!((output.code, output.err.as_str()), (Some(0), ""), "{files:?}");
+        }
+        fs::write(dir.path().join("q.ron"), source.replace("Who?", "Which?")).unwrap();
+        for (files, code) in [(&["q.ron", copy][..], 2), (&["q.ron"], 0), (&[copy], 0)] {
+            let output = check(files);
+            assert!(output.code == Some(code) && output.err.contains("same id"), "{output:?}");
+        }
+    }
+}
+
+#[test]
+fn check_of_a_copy_for_students_still_warns_of_another_lesson_with_its_id() {
+    let dir = tempdir().unwrap();
+    fs::write(dir.path().join("quiz.ron"), LESSON_WITH_NOTES).unwrap();
+    fs::write(dir.path().join("other.ron"), LESSON_WITH_NOTES.replace("Who?", "Which?")).unwrap();
+    copy_for_students(dir.path(), "copy.ron", "quiz.ron");
+    let warning = paxoscope(dir.path(), &["check", "copy.ron"]).err;
+    assert!(warning.contains("other.ron") && warning.contains("same id"), "{warning}");
+}
+
+#[test]
 fn copy_for_students_replaces_no_file_and_needs_a_lesson_that_can_be_shared() {
     let dir = tempdir().unwrap();
     let with_comment = LESSON_WITH_NOTES.replace("Yes.", r"Yes.\n\n[//]: # (PRIVATE)");
