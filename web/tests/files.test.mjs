@@ -51,6 +51,7 @@ test("from disk, Share downloads what a link to a lesson would hold", async () =
   for (const page of [onDisk, onServer]) await dropLesson(page, source, "must promise?")
   const copy = await sharedFile(onDisk)
   assert.doesNotMatch(copy, /PRIVATE/)
+  await waitForText(onDisk, "but no result", "#description")
   assert.equal(copy, inflateRawSync(Buffer.from((await share(onServer)).split(",")[1], "base64url")).toString())
 })
 
@@ -62,6 +63,15 @@ test("from disk, Share downloads a run, and says that a built-in lesson needs no
   await waitForText(page, "2 of")
   await page.click("#share")
   await waitForText(page, "is built in", "#description")
+})
+
+test("at a blob: address, Share downloads a run instead of copying a link", async () => {
+  const opener = await open("")
+  const address = await opener.evaluate(html => URL.createObjectURL(new Blob([html], { type: "text/html" })), readFileSync(PAGE_FILE, "utf8"))
+  const [page] = await Promise.all([opener.waitForEvent("popup"), opener.evaluate(url => void open(url), `${address}#sandbox`)])
+  await waitForText(page, "Acceptor A1")
+  await press(page, "c", "A", "1")
+  assert.match(await sharedFile(page), /crash A1/)
 })
 
 test("a link to an answer of the FAQ leaves the home screen as it was", async () => {
