@@ -11,11 +11,12 @@ use crate::common::binary::paxoscope;
 use crate::{full_case_count, seeds};
 
 /// The lines with which mail programs begin an email in a mailbox.
-const SEPARATORS: [&str; 7] = [
+const SEPARATORS: [&str; 8] = [
     "From ann@example.edu Sun Jan  3 13:12:05 2027",
     "From - Sun Jan 03 13:12:05 2027",
     "From 1820461937253@xxx Sun Jan 03 13:12:05 +0000 2027",
-    "From ann@example.edu 2027-01-03T13:12:05Z",
+    "From - Sun, 03 Jan 2027 13:12:05 GMT",
+    "From Ann Lee <ann@example.edu> Sun Jan  3 13:12 PST 2027",
     "From MAILER-DAEMON",
     "From ",
     "From",
@@ -72,10 +73,8 @@ fn mailbox_has_every_result_whatever_its_name_its_separators_and_its_remarks() {
             emails = emails.iter().map(|email| email.replace("\nFrom ", "\n>From ")).collect();
         }
         let separator = rng.pick(&SEPARATORS).unwrap();
-        let has_words = separator.split(' ').count() > 2;
-        // After such a separator, only a header that a program writes shows that an email begins.
-        let header =
-            if has_words && !separator.ends_with("05 2027") { "Received: by x\n" } else { "" };
+        // An imported email can have its earlier separator as its first header.
+        let header = rng.pick(&["", "", ">From ann Sun Jan  3 13:12:05 2027\n"]).unwrap();
         let gap = rng.pick(&["", "\n"]).unwrap();
         let text = emails.iter().map(|email| format!("{separator}\n{header}{email}{gap}")).join("");
         let text = text.replace('\n', rng.pick(&["\n", "\r\n"]).unwrap());
@@ -87,18 +86,37 @@ fn mailbox_has_every_result_whatever_its_name_its_separators_and_its_remarks() {
 #[test]
 fn email_without_any_usual_header_counts_separately_after_a_date() {
     let email = |student| format!("{}\nX-Label: 1\n\n{}", SEPARATORS[0], result(student));
-    let multipart = "Content-Type: multipart/mixed; boundary=b\n\n--b\n\nHi.\n--b--\n";
-    let output = tally(&[("inbox.mbox", format!("{multipart}{}{}", email(1), email(2)))]);
-    assert!(output.contains("Counted 2 results"), "{output}");
+    let output = tally(&[("a.mbox", format!("Subject: Hi\n\nHi.\n{}{}", email(1), email(2)))]);
+    assert!(output.contains("Counted 2 results") && output.contains("in 1 email"), "{output}");
+}
+
+#[test]
+fn email_with_a_damaged_header_counts_separately_after_any_separator() {
+    for separator in SEPARATORS {
+        let damaged = format!("Subject: My\nresult\nMessage-ID: <1@example.edu>\n\n{}", result(1));
+        let output = tally(&[("a.mbox", format!("Subject: Hi\n\nHi.\n{separator}\n{damaged}"))]);
+        assert!(output.contains("Found no result in 1 email"), "{separator}: {output}");
+    }
 }
 
 #[test]
 fn emails_that_were_pasted_into_a_text_file_all_count() {
     let email = |student| format!("From: Ann\nSubject: Homework\n{}\n", result(student));
-    for first_line in ["From my inbox:", "From Tuesday", "From ann@example.edu", "From"] {
+    for first_line in ["From my inbox:", "From Tuesday"].iter().chain(&SEPARATORS) {
         let text = format!("{first_line}\n{}", (0..3).map(email).join(""));
         assert!(tally(&[("pasted", text)]).ends_with("Counted 3 results in 1 file.\n"));
     }
+}
+
+#[test]
+fn results_that_were_appended_to_a_mailbox_count_too() {
+    let forwarded = format!(
+        "Content-Type: multipart/mixed; boundary=b\n\n--b\nContent-Type: message/rfc822\n\n\
+         Content-Type: multipart/mixed; boundary=c\n\n--c\n\n{}--c--\n--b--\n",
+        result(1)
+    );
+    let text = format!("{}\n{forwarded}{}{}", SEPARATORS[0], result(2), result(3));
+    assert!(tally(&[("all.txt", text)]).ends_with("Counted 3 results in 1 file.\n"));
 }
 
 #[test]
