@@ -140,7 +140,7 @@ pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
     world.leaders().iter().filter(|node| node.up).map(|node| &*node.state).filter(is_outdated)
 }
 
-/// Returns `true` if the cluster has moved on without `acceptor`, only because messages are delayed.
+/// Returns `true` if the cluster has moved on without `acceptor` because messages are delayed.
 ///
 /// At least two requests that would be news to the acceptor must be deliverable, and their leaders
 /// must have completed those phases without it. One such request is normal, because a leader waits

@@ -271,6 +271,13 @@ fn table_shows_a_contested_slot_that_many_others_follow() {
 }
 
 #[test]
+fn note_compares_votes_that_the_table_shows_if_many_slots_are_contested() {
+    let mut tui = contested_takeover(12, 12);
+    assert!(assert_table(&tui.text(), &expected_rows(&tui).unwrap()).contains(&10));
+    tui.shows("Note: In slot 10, V (1.0) beats J (0.1).");
+}
+
+#[test]
 fn table_on_a_phone_includes_the_slot_of_a_replaced_proposal() {
     let mut tui = sandbox_after("elect L0; phase1 L0 A0 A1; propose L1 2 X");
     for slot in 1..=18 {
