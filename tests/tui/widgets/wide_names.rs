@@ -1,5 +1,9 @@
 //! A command stands below the number of its slot, even if its name has wide characters.
 
+use std::sync::Arc;
+
+use paxoscope::lesson::format::Lesson;
+
 use crate::common::screen::Tui;
 use crate::tui::fixtures::scenario_with;
 
@@ -34,11 +38,13 @@ fn log_grid_and_table_of_reports_are_aligned() {
 #[test]
 fn strip_of_slots_is_aligned() {
     let open = |names: &str| {
-        Tui::pages(&format!(
-            r#"Page(title: "Logs", say: "Look.", panels: [log()], start: NewRun(names: {names},
-                setup: ["elect L0; put k a; deliver all; put k b; deliver all",
-                    "put k c; deliver all; put k d; deliver all"]))"#
-        ))
+        let text = format!(
+            r#"Lesson(format: 1, id: "test", title: "Test", names: {names}, pages: [
+                Page(title: "Logs", say: "Look.", panels: [log()], setup: [
+                    "elect L0; put k a; deliver all; put k b; deliver all",
+                    "put k c; deliver all; put k d; deliver all"])])"#
+        );
+        Tui::lesson(&Arc::new(Lesson::parse("test.ron", &text).unwrap()))
     };
     assert_same_layout(open, "Logs");
 }
