@@ -1,5 +1,6 @@
 //! Which side of a partition a client is on.
 
+use itertools::iproduct;
 use paxoscope::engine::protocol::{Cluster, ProcessId};
 
 use super::several_commands::new_sandbox_after;
@@ -45,6 +46,19 @@ fn naming_a_client_puts_the_other_clients_on_the_other_side() {
     for (client, near, far) in [("C0", "R0", "R1"), ("C1", "R1", "R0")] {
         assert!(is_connected(&tui, client, near) && !is_connected(&tui, client, far), "{client}");
         assert_eq!(side_of(&tui, client), side_of(&tui, near));
+    }
+}
+
+#[test]
+fn second_partition_adds_a_wall_and_its_prompt_says_which_clients_it_spares() {
+    let (without_client, with_client) = (["A 2", "R 1"], ["C 0", "L 0 space R 0 space C 0"]);
+    let pairs = iproduct!(without_client, with_client);
+    for (first, second) in pairs.flat_map(|(one, other)| [(one, other), (other, one)]) {
+        let mut tui = sandbox_with_two_clients();
+        let prompt = tui.resize(120, 35).press(&format!("n {first} enter n {second}")).text();
+        assert_eq!(tui.press("enter").scene().picture.sides.len(), 3, "{}", tui.text());
+        let is_spared = is_connected(&tui, "C1", &second[..3].replace(' ', ""));
+        assert_eq!(prompt.contains("reach both sides"), is_spared, "{prompt}");
     }
 }
 
