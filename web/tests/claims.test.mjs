@@ -137,7 +137,7 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE, "s
       await page.goto(`${site.url}#roles/8`)
       await waitForText(page, "8 of", "#description")
       await press(page, "1", "End")
-      assert.match(await page.textContent("#description"), /Page 6, skipped/)
+      await waitForText(page, "Page 6, skipped", "#description")
       assert.notEqual(await copiedCode(page), code)
     })
   }
