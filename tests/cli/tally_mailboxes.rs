@@ -11,22 +11,24 @@ use crate::common::binary::paxoscope;
 use crate::{full_case_count, seeds};
 
 /// The lines with which mail programs begin an email in a mailbox.
-const SEPARATORS: [&str; 8] = [
+const SEPARATORS: [&str; 9] = [
     "From ann@example.edu Sun Jan  3 13:12:05 2027",
     "From - Sun Jan 03 13:12:05 2027",
     "From 1820461937253@xxx Sun Jan 03 13:12:05 +0000 2027",
     "From - Sun, 03 Jan 2027 13:12:05 GMT",
     "From Ann Lee <ann@example.edu> Sun Jan  3 13:12 PST 2027",
+    "From ann@example.edu 2027-01-03T13:12:05Z",
     "From MAILER-DAEMON",
     "From ",
     "From",
 ];
 /// Text that a student may write, and that a mail program may leave unescaped.
-const REMARKS: [&str; 7] = [
+const REMARKS: [&str; 8] = [
     "",
     "From what I saw, page 2 was hard.\n",
     "\nFrom 10:00:00 on, it was easy.\nPS: Thanks!\n\n",
     "\nFrom my sent folder:\nFrom: Ann <ann@example.edu>\nSubject: Homework\n\n",
+    "From the lecture on 3 Jan 2027 at 10:30, I knew this.\n",
     "From Ann\n",
     "From Ann\nEmail: ann@example.edu\n\n",
     "From\n",
@@ -94,7 +96,12 @@ fn email_without_any_usual_header_counts_separately_after_a_date() {
 fn email_with_a_damaged_header_counts_separately_after_any_separator() {
     for separator in SEPARATORS {
         let damaged = format!("Subject: My\nresult\nMessage-ID: <1@example.edu>\n\n{}", result(1));
-        let output = tally(&[("a.mbox", format!("Subject: Hi\n\nHi.\n{separator}\n{damaged}"))]);
+        let output = tally(&[(
+            "Homework",
+            format!(
+                "{separator}\n{damaged}{separator}\nSubject: Hi\n\nHi.\n{separator}\n{damaged}"
+            ),
+        )]);
         assert!(output.contains("Found no result in 1 email"), "{separator}: {output}");
     }
 }
@@ -105,6 +112,17 @@ fn emails_that_were_pasted_into_a_text_file_all_count() {
     for first_line in ["From my inbox:", "From Tuesday"].iter().chain(&SEPARATORS) {
         let text = format!("{first_line}\n{}", (0..3).map(email).join(""));
         assert!(tally(&[("pasted", text)]).ends_with("Counted 3 results in 1 file.\n"));
+    }
+}
+
+#[test]
+fn results_that_were_pasted_from_a_chat_all_count() {
+    for indent in ["", "\t"] {
+        let message = |student| {
+            format!("From Ann, 3 Jan 2027 10:30\n{}\n", textwrap::indent(&result(student), indent))
+        };
+        let output = tally(&[("chat.txt", (0..3).map(message).join(""))]);
+        assert!(output.ends_with("Counted 3 results in 1 file.\n"), "{output}");
     }
 }
 

@@ -12,15 +12,29 @@
 //! this module finds the separators itself.
 
 use itertools::Itertools;
+use mail_parser::mailbox::mbox::MessageIterator;
 
-/// Headers that only a program writes. People also type or paste others, such as `From`.
+/// Headers that only a program writes.
 const GENERATED_HEADERS: [&str; 5] =
     ["Message-ID:", "MIME-Version:", "Content-Type:", "Content-Transfer-Encoding:", "Received:"];
+/// Headers that people also type or paste.
+const FAMILIAR_HEADERS: [&str; 3] = ["From:", "To:", "Subject:"];
 
-/// Returns `true` if `text` starts with a separator and well-formed headers.
+/// What follows a line that starts with "From".
+#[derive(PartialEq, Eq)]
+enum Headers {
+    /// Lines that include one of the [`GENERATED_HEADERS`].
+    Generated,
+    /// Well-formed headers that include one of the [`FAMILIAR_HEADERS`].
+    Familiar,
+    /// Anything else.
+    Unrecognized,
+}
+
+/// Returns `true` if `text` starts with a separator and the headers of an email.
 pub(super) fn starts_like_mailbox(text: &[u8]) -> bool {
     let text = text.trim_ascii_start();
-    starts_with_separator(text) && possible_headers(text).all(is_part_of_header)
+    starts_with_separator(text) && headers_after_first_line(text) != Headers::Unrecognized
 }
 
 /// Returns the emails in `mailbox`. Any text before the first separator counts as an email too.
@@ -40,52 +54,55 @@ pub(super) fn emails_in(mailbox: &[u8]) -> Vec<Vec<u8>> {
     emails
 }
 
-/// Returns `true` if the first line of `text` is a separator.
-///
-/// A usual separator has a date. Without one, the next lines must show that an email follows. They
-/// do if one of the [`GENERATED_HEADERS`] is among them. If the first line has at most one word
-/// after "From", well-formed headers with a `From` or a `Subject` are enough.
+/// Returns `true` if the first line of `text` is a separator. Programs write that line in many
+/// ways. The less the next lines look like an email, the more typical the line itself has to be.
 fn starts_with_separator(text: &[u8]) -> bool {
-    if !starts_with_from(text) {
+    let Some(line) = lines(text).next().filter(|line| starts_with_from(line)) else {
         return false;
-    }
-    let first_line = String::from_utf8_lossy(lines(text).next().unwrap_or_default());
-    let after_sender = first_line.split_whitespace().skip(2).collect_vec();
-    let has_header = |names: &[&str]| {
-        let starts_with_name = |(line, name): (&[u8], &&str)| {
-            line.get(..name.len()).is_some_and(|start| start.eq_ignore_ascii_case(name.as_bytes()))
-        };
-        possible_headers(text).cartesian_product(names).any(starts_with_name)
     };
-    has_date(&after_sender)
-        || has_header(&GENERATED_HEADERS)
-        || after_sender.is_empty()
-            && has_header(&["From:", "Subject:"])
-            && possible_headers(text).all(is_part_of_header)
+    match headers_after_first_line(text) {
+        Headers::Generated => true,
+        // The line must end after the sender, or go on with something like a date.
+        Headers::Familiar => {
+            let line = String::from_utf8_lossy(line);
+            let after_sender = line.split_whitespace().skip(2).join(" ");
+            after_sender.is_empty() || after_sender.contains(|char: char| char.is_ascii_digit())
+        }
+        // The line must have a date in the standard form.
+        Headers::Unrecognized => {
+            MessageIterator::new(line).flatten().any(|email| email.internal_date() > 0)
+        }
+    }
 }
 
-fn starts_with_from(text: &[u8]) -> bool {
-    text.strip_prefix(b"From").and_then(<[u8]>::first).is_some_and(u8::is_ascii_whitespace)
-}
-
-/// Returns `true` if `words` include a time and a year. Programs differ in how they write the rest
-/// of a date.
-fn has_date(words: &[&str]) -> bool {
-    let is_number = |text: &str| text.parse::<u16>().is_ok();
-    words.iter().any(|word| word.contains(':') && word.split(':').all(is_number))
-        && words.iter().any(|word| word.len() == 4 && is_number(word))
+fn starts_with_from(line: &[u8]) -> bool {
+    line.strip_prefix(b"From").and_then(<[u8]>::first).is_some_and(u8::is_ascii_whitespace)
 }
 
 fn lines(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     text.split_inclusive(|&byte| byte == b'\n')
 }
 
-/// Returns the lines after the first one, up to a blank line, a boundary between the parts of an
+/// Classifies the lines after the first one, up to a blank line, a boundary between the parts of an
 /// email, or the next possible separator.
-fn possible_headers(text: &[u8]) -> impl Iterator<Item = &[u8]> {
-    lines(text).skip(1).take_while(|line| {
-        !(line.trim_ascii().is_empty() || line.starts_with(b"--") || starts_with_from(line))
-    })
+fn headers_after_first_line(text: &[u8]) -> Headers {
+    let block = || {
+        lines(text).skip(1).take_while(|line| {
+            !(line.trim_ascii().is_empty() || line.starts_with(b"--") || starts_with_from(line))
+        })
+    };
+    let has_any = |names: &[&str]| {
+        block().cartesian_product(names).any(|(line, name)| {
+            line.get(..name.len()).is_some_and(|start| start.eq_ignore_ascii_case(name.as_bytes()))
+        })
+    };
+    if has_any(&GENERATED_HEADERS) {
+        Headers::Generated
+    } else if has_any(&FAMILIAR_HEADERS) && block().all(is_part_of_header) {
+        Headers::Familiar
+    } else {
+        Headers::Unrecognized
+    }
 }
 
 /// Returns `true` if `line` begins a header, or is indented to continue one. An email that has been
