@@ -458,6 +458,7 @@ fn check_accepts_a_lesson_beside_its_copy_for_students_until_the_lesson_changes(
         let check = |files: &[&str]| paxoscope(dir.path(), &[&["check"], files].concat());
         fs::write(dir.path().join("q.ron"), source).unwrap();
         copy_for_students(dir.path(), copy, "q.ron");
+        fs::write(dir.path().join("q.ron"), source.replace('\n', "\r\n")).unwrap();
         for files in [&["q.ron", copy][..], &[copy, "q.ron"], &["q.ron"], &[copy]] {
             let output = check(files);
             assert_eq!((output.code, output.err.as_str()), (Some(0), ""), "{files:?}");
