@@ -10,7 +10,7 @@ use crate::engine::narration::{ViewOptions, describe_upcoming_action, preview_ac
 use crate::engine::sim::{Action, Envelope, Machine, State};
 use crate::engine::wording::join_with_and;
 use crate::tui::app::cycle::CycleDirection;
-use crate::tui::app::input::targeted_commands::{exempt_clients, is_client};
+use crate::tui::app::input::targeted_commands::exempt_clients;
 use crate::tui::app::input::{
     AppCommand, InputDevice, InputError, Key, KeyHint, Move, TargetedCommand, Targets,
 };
@@ -325,12 +325,13 @@ impl TargetPrompt {
                 format!("let another leader take over from {leader}.")
             }
             Ok(AppCommand::Isolate(side)) => {
-                let clients = if exempt_clients(&self.state.world, &side).is_empty() {
-                    ""
-                } else if side.iter().copied().any(is_client) {
-                    " Other clients reach both sides."
-                } else {
-                    " Clients reach both sides."
+                let exempt = exempt_clients(&self.state.world, &side);
+                let clients = match exempt.len() {
+                    0 => String::new(),
+                    count if count == self.state.world.clients().len() => {
+                        " Clients reach both sides.".to_owned()
+                    }
+                    _ => format!(" {} can reach both sides.", join_with_and(exempt)),
                 };
                 format!("cut {} off from the rest.{clients}", join_with_and(side))
             }
