@@ -127,6 +127,25 @@ fn results_that_were_pasted_from_a_chat_all_count() {
 }
 
 #[test]
+fn result_that_is_indented_below_pasted_headers_counts() {
+    let text = format!("From Ann\nSubject: Homework\n{}", textwrap::indent(&result(1), "    "));
+    assert!(tally(&[("pasted.txt", text)]).ends_with("Counted 1 result in 1 file.\n"));
+}
+
+#[test]
+fn text_that_starts_like_a_mailbox_may_be_in_a_legacy_encoding() {
+    let dir = tempdir().unwrap();
+    for header in ["Subject: Homework", "Content-Type: text/plain"] {
+        let text = format!("{}\n{header}\n\n{}", SEPARATORS[0], result(1));
+        let text = text.replace("From A1", "Café crème à côté");
+        let latin_1 = text.chars().map(|char| u8::try_from(char).unwrap()).collect_vec();
+        fs::write(dir.path().join("pasted.txt"), latin_1).unwrap();
+        let output = paxoscope(dir.path(), &["tally", "pasted.txt"]).out;
+        assert!(output.contains("Café crème à côté") && output.contains("1252"), "{output}");
+    }
+}
+
+#[test]
 fn results_that_were_appended_to_a_mailbox_count_too() {
     let forwarded = format!(
         "Content-Type: multipart/mixed; boundary=b\n\n--b\nContent-Type: message/rfc822\n\n\
@@ -168,14 +187,18 @@ fn index_in_the_folder_that_apple_mail_exports_is_skipped() {
 }
 
 #[test]
-fn image_is_not_searched_for_a_result() {
-    for disposition in ["inline", "attachment"] {
+fn image_is_searched_for_a_result_only_if_it_is_an_svg_file() {
+    for (kind, disposition, count) in [
+        ("png", "inline", "1 result"),
+        ("png", "attachment", "1 result"),
+        ("SVG+xml", "attachment", "2 results"),
+    ] {
         let email = format!(
-            "Content-Type: multipart/mixed; boundary=b\n\n--b\n\n{}--b\nContent-Type: IMAGE/png\n\
+            "Content-Type: multipart/mixed; boundary=b\n\n--b\n\n{}--b\nContent-Type: IMAGE/{kind}\n\
              Content-Disposition: {disposition}\n\n{}--b--\n",
             result(1),
             result(2)
         );
-        assert!(tally(&[("a.eml", email)]).ends_with("Counted 1 result in 1 file.\n"));
+        assert!(tally(&[("a.eml", email)]).ends_with(&format!("Counted {count} in 1 file.\n")));
     }
 }
