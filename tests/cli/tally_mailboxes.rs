@@ -93,6 +93,17 @@ fn email_without_any_usual_header_counts_separately_after_a_date() {
 }
 
 #[test]
+fn first_email_of_a_mailbox_without_an_extension_needs_no_usual_header() {
+    let (separator, wrapped) = (SEPARATORS[0], result(2).replace("first", "fir=\nst"));
+    let text = format!(
+        "{separator}\nX-Label: 1\n\n{}{separator}\n\
+         Content-Transfer-Encoding: quoted-printable\n\n{wrapped}",
+        result(1)
+    );
+    assert!(tally(&[("Homework", text)]).ends_with("Counted 2 results in 1 file.\n"));
+}
+
+#[test]
 fn email_with_a_damaged_header_counts_separately_after_any_separator() {
     for separator in SEPARATORS {
         let damaged = format!("Subject: My\nresult\nMessage-ID: <1@example.edu>\n\n{}", result(1));

@@ -21,7 +21,6 @@ const GENERATED_HEADERS: [&str; 5] =
 const FAMILIAR_HEADERS: [&str; 3] = ["From:", "To:", "Subject:"];
 
 /// What follows a line that starts with "From".
-#[derive(PartialEq, Eq)]
 enum Headers {
     /// Lines that include one of the [`GENERATED_HEADERS`].
     Generated,
@@ -31,10 +30,9 @@ enum Headers {
     Unrecognized,
 }
 
-/// Returns `true` if `text` starts with a separator and the headers of an email.
+/// Returns `true` if `text` starts with a separator, after any whitespace.
 pub(super) fn starts_like_mailbox(text: &[u8]) -> bool {
-    let text = text.trim_ascii_start();
-    starts_with_separator(text) && headers_after_first_line(text) != Headers::Unrecognized
+    starts_with_separator(text.trim_ascii_start())
 }
 
 /// Returns the emails in `mailbox`. Any text before the first separator counts as an email too.
