@@ -451,14 +451,15 @@ fn copy_for_students_has_nothing_private_and_plays_like_its_source() {
 
 #[test]
 fn check_accepts_a_lesson_beside_its_copy_for_students_until_the_lesson_changes() {
-    let without_notes =
-        r#"Lesson(format: 1, id: "roles", title: "Quiz", pages: [Page(title: "Who?", say: "I.")])"#;
-    for (source, copy) in [(LESSON_WITH_NOTES, "copy.ron"), (without_notes, "q-for-students.ron")] {
+    let without_notes = r#"Lesson(format: 1, id: "roles", title: "Quiz",
+        pages: [Page(title: "Who?", say: "I.")])"#;
+    let cases = [(LESSON_WITH_NOTES, "copy.ron"), (without_notes, "Q-For-Students.ron")];
+    for ((source, copy), line_end) in itertools::iproduct!(cases, ["\n", "\r\n"]) {
         let dir = tempdir().unwrap();
         let check = |files: &[&str]| paxoscope(dir.path(), &[&["check"], files].concat());
         fs::write(dir.path().join("q.ron"), source).unwrap();
         copy_for_students(dir.path(), copy, "q.ron");
-        fs::write(dir.path().join("q.ron"), source.replace('\n', "\r\n")).unwrap();
+        fs::write(dir.path().join("q.ron"), source.replace('\n', line_end)).unwrap();
         for files in [&["q.ron", copy][..], &[copy, "q.ron"], &["q.ron"], &[copy]] {
             let output = check(files);
             assert_eq!((output.code, output.err.as_str()), (Some(0), ""), "{files:?}");
