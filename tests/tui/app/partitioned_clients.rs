@@ -59,6 +59,8 @@ fn second_partition_adds_a_wall_and_its_prompt_says_which_clients_it_spares() {
         assert_eq!(tui.press("enter").scene().picture.sides.len(), 3, "{}", tui.text());
         let is_spared = is_connected(&tui, "C1", &second[..3].replace(' ', ""));
         assert_eq!(prompt.contains("reach both sides"), is_spared, "{prompt}");
+        let names_client = is_spared && with_client.contains(&second);
+        assert_eq!(prompt.contains("C1 can reach"), names_client, "{prompt}");
     }
 }
 
