@@ -260,6 +260,22 @@ fn sentence_names_the_highest_vote_only_if_one_slot_is_contested() {
 }
 
 #[test]
+fn sentence_on_a_single_contested_slot_names_the_highest_vote_even_if_it_is_the_leaders_own() {
+    let highest_vote = "L1 wins. It must propose B: the highest vote reported is ⟨0.1, 1, B⟩.";
+    let own_proposal = "L1 wins. Phase 1 reported B, which L1 already meant to propose.";
+    for (quorum, other_proposal, sentence) in [
+        ("A0 A1", "", highest_vote),
+        ("A1 A2", "", own_proposal),
+        ("A0 A1", "propose L1 2 C;", "L1 wins. It keeps B for slot 1."),
+    ] {
+        let mut tui = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 A; phase2 L0 A0");
+        tui.apply("elect L1; phase1 L1 A1 A2; propose L1 1 B; phase2 L1 A1");
+        tui.apply(&format!("{other_proposal} elect L1; phase1 L1 {quorum}"));
+        assert_eq!(last_sentence(&tui), sentence);
+    }
+}
+
+#[test]
 fn table_shows_a_contested_slot_that_many_others_follow() {
     for contested in [1, 2] {
         let tui = contested_takeover(contested, 20);
