@@ -5,16 +5,16 @@
 //! └──────────── head ────────────┘ └───────────── tail ──────────────┘
 //! ```
 //!
-//! On its way to the lecturer, a line may have been wrapped, quoted in an email, or put in a CSV or
-//! HTML file. So we look for heads anywhere, and treat all whitespace alike. A tail runs up to the
-//! next head, and may therefore end with other text, such as a signature. The tail of a result's
-//! last line also holds the result's [`Stamp`].
+//! On its way to the lecturer, a line may have been wrapped, quoted in an email, or put in a CSV,
+//! HTML or JSON file. So we look for heads anywhere, and treat all whitespace alike. A tail runs up
+//! to the next head, and may therefore end with other text, such as a signature. The tail of a
+//! result's last line also holds the result's [`Stamp`].
 
 use std::borrow::Cow;
 
 use anstream::adapter::strip_str;
 use indexmap::IndexSet;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 use jiff::civil::DateTime;
 use strum::VariantArray;
 
@@ -24,6 +24,8 @@ use crate::lesson::{ExerciseOutcome, ResultCode};
 const VERSION_DIGITS: usize = 6;
 /// Word breaks a line with a vertical tab.
 const LINE_BREAKS: [char; 2] = ['\n', '\x0b'];
+/// The characters of a text that a string in JSON can't contain unescaped.
+const JSON_BREAKS: [char; 4] = ['"', '\n', '\r', '\t'];
 
 /// The distinct lines of all results. Most students have the same few, so each is stored once.
 pub(super) type DistinctLines = IndexSet<ResultLine, foldhash::fast::RandomState>;
@@ -68,7 +70,7 @@ pub(super) struct Head {
 
 /// Returns all the results in `text`, in order, and adds their lines to `lines`.
 pub(super) fn results_in(text: &str, lines: &mut DistinctLines) -> Vec<StudentResult> {
-    let text = plain_text(&without_escape_codes(text));
+    let text = plain_text(&without_escape_codes(&with_json_decoded(text)));
     let mut results: Vec<StudentResult> = Vec::new();
     let mut has_result_ended = true;
     for (head, tail) in heads_and_tails(&text) {
@@ -91,6 +93,53 @@ pub(super) fn results_in(text: &str, lines: &mut DistinctLines) -> Vec<StudentRe
         has_result_ended = stamp.is_some() || before_next_result.is_some();
     }
     results
+}
+
+/// Decodes the strings of JSON in `text`, including those in the cells of a CSV file. Other text
+/// stays as it is, because an answer may have backslashes of its own.
+fn with_json_decoded(text: &str) -> Cow<'_, str> {
+    if !text.contains('\\') {
+        return text.into();
+    }
+    // An escaped quotation mark doesn't end a string. A CSV file doubles that mark.
+    let is_escaped =
+        |quote: usize| text[..quote].ends_with('\\') || text[..quote].ends_with("\\\"");
+    let quotes =
+        text.match_indices('"').map(|(quote, _)| quote).filter(|&quote| !is_escaped(quote));
+    let mut decoded = String::with_capacity(text.len());
+    for (start, end) in chain!([0], quotes, [text.len()]).tuple_windows() {
+        let string = &text[start..end];
+        // The value of a key, as in `"text": "…"`, has all its escapes on one line.
+        let is_escaped_value = string.lines().next().is_some_and(|line| line.contains('\\'))
+            && text[..start].trim_end_matches(['"', ' ']).ends_with("\":");
+        if is_escaped_value || has_escaped_result(string) {
+            decoded.extend(string.split_inclusive(JSON_BREAKS).map(unescaped));
+        } else {
+            decoded += string;
+        }
+    }
+    decoded.into()
+}
+
+/// Returns `true` if `text` has an escape where a plain result can't have one: before or in a head,
+/// as in `\nroles/6` and `roles\/6`, or after a version.
+fn has_escaped_result(text: &str) -> bool {
+    let joins_head = |(backslash, _)| {
+        text[backslash + 1..].trim_start_matches(is_part_of_id).starts_with('/')
+            && parse_head(&text[backslash..]).is_some()
+    };
+    let after_version = split_at_version(text).map_or("", |[.., after]| after);
+    matches!(after_version.as_bytes(), [b'\\', b'n' | b'r' | b'u', ..])
+        || text.match_indices('\\').any(joins_head)
+}
+
+/// Decodes the escapes in `piece`, which is a part of a string up to one of the [`JSON_BREAKS`].
+/// Returns `piece` unchanged if an escape is invalid.
+fn unescaped(piece: &str) -> String {
+    let (contents, end) = piece.split_at(piece.trim_end_matches(JSON_BREAKS).len());
+    // A final backslash escapes the quotation mark that ends the piece.
+    let json = format!("\"{}\"", contents.trim_end_matches('\\'));
+    serde_json::from_str(&json).unwrap_or_else(|_| contents.to_owned()) + end
 }
 
 /// Removes a terminal's codes, such as those for colors, which would otherwise join a lesson's id.
