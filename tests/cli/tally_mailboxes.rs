@@ -42,6 +42,13 @@ fn result(student: usize) -> String {
     )
 }
 
+fn note_on_thunderbird(file: &str) -> String {
+    format!(
+        "Thunderbird may have left deleted or moved emails in {file}. They count until you compact \
+         the folder in Thunderbird.\n"
+    )
+}
+
 /// Returns an email with the result of `student`, and with remarks before and after the result.
 fn random_email(student: usize, rng: &mut Rng) -> String {
     let [before, after] = [(); 2].map(|()| *rng.pick(&REMARKS).unwrap());
@@ -81,7 +88,10 @@ fn mailbox_has_every_result_whatever_its_name_its_separators_and_its_remarks() {
         let text = emails.iter().map(|email| format!("{separator}\n{header}{email}{gap}")).join("");
         let text = text.replace('\n', rng.pick(&["\n", "\r\n"]).unwrap());
         let name = rng.pick(&["Homework", "Week 1.5", "inbox.mbox"]).unwrap();
-        assert_eq!(tally(&[(name, text.clone())]), expected, "seed {seed}: {name}\n{text}");
+        let note =
+            if text.contains("X-Mozilla") { note_on_thunderbird(name) } else { String::new() };
+        let output = tally(&[(name, text.clone())]);
+        assert_eq!(output, format!("{expected}{note}"), "seed {seed}: {name}\n{text}");
     }
 }
 
@@ -195,6 +205,35 @@ fn index_in_the_folder_that_apple_mail_exports_is_skipped() {
     let output = paxoscope(dir.path(), &["tally", "Homework.mbox"]);
     assert!(output.out.ends_with("Counted 1 result in 1 file.\n"), "{output:?}");
     assert_eq!((output.code, output.err.as_str()), (Some(0), ""));
+}
+
+#[test]
+fn index_beside_a_mailbox_of_thunderbird_is_skipped() {
+    let dir = tempdir().unwrap();
+    let mailbox = format!("{}\nSubject: Homework\n\n{}", SEPARATORS[1], result(1));
+    // The index has a preview of each email, which ends before the result's code.
+    let preview = result(1).replace('\n', " ");
+    let index = format!("// <!-- <mdb:mork:z v=\"1.4\"/> -->\n<(AC={})>\n", &preview[..80]);
+    fs::write(dir.path().join("Homework"), mailbox).unwrap();
+    fs::write(dir.path().join("Homework.msf"), index).unwrap();
+    let output = paxoscope(dir.path(), &["tally", "."]);
+    assert!(output.out.ends_with("Counted 1 result in 1 file.\n"), "{output:?}");
+    assert_eq!((output.code, output.err.as_str()), (Some(0), ""));
+}
+
+#[test]
+fn mailbox_of_thunderbird_gets_one_note_and_an_email_that_is_flagged_as_deleted_counts() {
+    let email = |status, body: &str| {
+        format!("{}\nX-Mozilla-Status: {status}\nSubject: Homework\n\n{body}\n", SEPARATORS[1])
+    };
+    // 0009 means read and deleted, but Thunderbird leaves that status if the user undoes a move.
+    let output = tally(&[
+        ("Homework", email("0001", &result(1)) + &email("0009", &result(2))),
+        ("Trash", email("0001", "Hi.")),
+    ]);
+    let note = note_on_thunderbird("Homework");
+    let summary = format!("Counted 2 results in 1 file.\n{note}Found no result in Trash\n");
+    assert!(output.ends_with(&summary), "{output}");
 }
 
 #[test]
