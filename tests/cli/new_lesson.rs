@@ -468,6 +468,8 @@ fn check_accepts_a_lesson_beside_its_copy_for_students_until_the_lesson_changes(
         for (files, code) in [(&["q.ron", copy][..], 2), (&["q.ron"], 0), (&[copy], 0)] {
             let output = check(files);
             assert!(output.code == Some(code) && output.err.contains("same id"), "{output:?}");
+            let advice = "or a copy for students, move it to another folder";
+            assert!(output.err.contains(advice), "{output:?}");
         }
     }
 }

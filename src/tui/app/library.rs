@@ -115,8 +115,8 @@ impl ContentLibrary {
         (files.len() > 1).then(|| {
             format!(
                 "{} have the same id, `{id}`, so they share one record of progress. If one is \
-                 an older version of the other, move it to another folder. Otherwise, give each \
-                 lesson its own `id`.",
+                 an older version of the other, or a copy for students, move it to another \
+                 folder. Otherwise, give each lesson its own `id`.",
                 join_with_and(files)
             )
         })
