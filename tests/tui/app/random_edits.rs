@@ -295,6 +295,12 @@ fn with_other_picks(pages: &[Draft], mut progress: LessonProgress) -> LessonProg
     progress
 }
 
+/// Returns the `ask` of each page by id, with "leaders" replaced by "leader". Those two words
+/// differ only by a typo.
+fn asks_in_singular(pages: &[Draft]) -> BTreeMap<u64, String> {
+    pages.iter().map(|page| (page.id, page.ask.replace("leaders", "leader"))).collect()
+}
+
 #[test]
 fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick() {
     let mut earlier_versions = 0;
@@ -303,16 +309,15 @@ fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick
         let mut pages = random_lesson(&mut rng);
         let first = random_work(&pages, &mut rng);
         let mut students = [with_other_picks(&pages, first.clone()), first];
+        // The `ask` and the last line of each piece of work that has lost its page.
+        let mut set_aside: Vec<(String, [String; 3])> = Vec::new();
         for _ in 0..10 {
-            let old_lines = lines(&pages, &students[0]);
-            let asks_in_singular = |pages: &[Draft]| {
-                pages.iter().map(|page| page.ask.replace("leaders", "leader")).collect_vec()
-            };
+            let mut old_lines = lines(&pages, &students[0]);
+            old_lines.retain(|_, [outcome, ..]| outcome != "skipped");
             let old_asks = asks_in_singular(&pages);
             let (edit, edited_page) = edit_at_random(&mut pages, &mut rng);
-            // A new `ask` may differ from the old one only by a typo, as "leaders" does from
-            // "leader".
-            let is_typo = edit == Edit::ReplaceAsk && asks_in_singular(&pages) == old_asks;
+            let asks = asks_in_singular(&pages);
+            let is_typo = edit == Edit::ReplaceAsk && asks == old_asks;
             students = students.map(|progress| opened(&versions(&pages)[0], &progress));
             let [new_lines, other_picks] = students.each_ref().map(|work| lines(&pages, work));
             let skipped = lines(&pages, &LessonProgress::default());
@@ -320,19 +325,26 @@ fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick
                 assert_eq!(*version, other_picks[id][2], "seed {seed}: {edit:?}");
                 let is_current = *version == skipped[id][2];
                 earlier_versions += usize::from(!is_current);
-                let old = old_lines.get(id).filter(|[outcome, ..]| outcome != "skipped");
+                let old = old_lines.get(id);
                 // A page that is not edited gets a new version if it gains or loses a twin.
                 let may_move = *id != edited_page
                     || is_typo
                     || matches!(edit, Edit::Typos | Edit::Copy | Edit::HideOrShow)
                     || edit == Edit::MoveKey && [RIGHT, WRONG].contains(&outcome.as_str());
+                // A page gets work that was set aside if it now asks the same question.
+                let is_restored = edit == Edit::ReplaceAsk
+                    && set_aside.iter().any(|(ask, line)| {
+                        *ask == asks[id] && (line == new || line[0] == *outcome && is_current)
+                    });
                 let is_expected = match old {
                     _ if outcome == "skipped" => is_current,
-                    Some(old) => new == old || may_move && is_current,
+                    Some(old) => new == old || may_move && is_current || is_restored,
                     None => true,
                 };
                 assert!(is_expected, "seed {seed}: {edit:?} turned {old:?} into {new:?}");
             }
+            old_lines.retain(|id, _| new_lines.get(id).is_none_or(|line| line[0] == "skipped"));
+            set_aside.extend(old_lines.into_iter().map(|(id, line)| (old_asks[&id].clone(), line)));
         }
     }
     assert_default_seeds_cover(earlier_versions > 100, earlier_versions);
