@@ -115,14 +115,18 @@ fn is_at_milestone(tui: &Tui) -> bool {
 /// No message in flight is filled if the next message's sender has crashed, if the next message is
 /// a late rejection that is drawn as a dot, or if a rejection that has just arrived is filled
 /// instead. After a delivery that is a milestone, the only filled message in flight is a rejection
-/// that the delivery caused, if there is one.
+/// that the delivery caused, if there is one. That rejection may share the label of an older one.
 fn assert_only_next_is_filled(screen: &DrawnScreen, tui: &Tui) {
     let step = tui.run_tree().last_step().unwrap();
+    let messages = tui.scene().picture.messages;
     let next = if is_at_milestone(tui) && matches!(step.action, Action::Deliver(_)) {
-        step.sent_messages()
-            .find(|sent| sent.message.is_rejection() && screen.message_label(sent).is_some())
+        let owner_of_label = |sent| {
+            let older = messages.iter().find(|older| older.newly_merged_message == Some(sent));
+            older.map_or(sent, |older| older.envelope)
+        };
+        let rejections = step.sent_messages().filter(|sent| sent.message.is_rejection());
+        rejections.map(owner_of_label).find(|owner| screen.message_label(owner).is_some())
     } else {
-        let messages = tui.scene().picture.messages;
         let next = messages.iter().find(|message| message.is_next);
         next.filter(|next| !(next.is_late_rejection() && next.prominence == Prominence::Folded))
             .map(|next| next.envelope)
