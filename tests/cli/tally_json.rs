@@ -1,4 +1,4 @@
-//! `paxoscope tally` decodes results that were exported as strings in JSON, and no other text.
+//! `paxoscope tally` decodes results that were exported as JSON strings, but not plain results.
 
 use itertools::Itertools;
 use paxoscope::engine::sim::rng::Rng;
@@ -50,7 +50,7 @@ fn submitted(result: &str, rng: &mut Rng) -> String {
     format!("{before}\n{result}{after}").replace('\n', rng.pick(&line_breaks).unwrap())
 }
 
-/// Returns `text` as a string in JSON, with a random choice of the optional escapes.
+/// Returns `text` as a JSON string, with a random choice of the optional escapes.
 fn json_string(text: &str, rng: &mut Rng) -> String {
     let [escapes_slashes, escapes_unicode, escapes_tags] = [(); 3].map(|()| rng.next_below(2) == 0);
     let escaped = |char: char| {
@@ -103,10 +103,21 @@ fn string_without_a_key_is_recognized_by_its_escapes() {
         format!("[{}]", string(&result.replace('\n', " \n"))),
         format!("[{}]", string(&result.replace('\n', " ")).replace('/', r"\/")),
         format!("[{}]", result.split_inclusive('\n').map(string).join(",\n")),
-        // YAML has the same escapes, and wraps a long string.
+        result.lines().map(|line| string(&format!("{line}\r\n"))).join(","),
+        result.lines().map(|line| string(&format!("{line}<br>")).replace('<', r"\u003c")).join(","),
+        // YAML has these escapes too, and wraps a long string.
         format!("text: {}", string(&result).replace(" first", "\n  first")),
     ] {
         assert_eq!(tally(&[("a", text.clone())]), expected, "{text}");
+    }
+}
+
+#[test]
+fn invalid_escape_in_a_remark_does_not_change_the_lesson() {
+    for escape in [r"\ud83d", r"\xa0", r"\U0001F642"] {
+        let text = format!(r#"{{"text": "Hi{escape}\r\nroles/1, skipped: Qui? [v111111]\r\n"}}"#);
+        let output = tally(&[("a.json", text)]);
+        assert!(output.starts_with("roles: 1 result\n"), "{output}");
     }
 }
 

@@ -24,7 +24,7 @@ use crate::lesson::{ExerciseOutcome, ResultCode};
 const VERSION_DIGITS: usize = 6;
 /// Word breaks a line with a vertical tab.
 const LINE_BREAKS: [char; 2] = ['\n', '\x0b'];
-/// The characters of a text that a string in JSON can't contain unescaped.
+/// The quotation mark and the whitespace that a JSON string must escape.
 const JSON_BREAKS: [char; 4] = ['"', '\n', '\r', '\t'];
 
 /// The distinct lines of all results. Most students have the same few, so each is stored once.
@@ -95,8 +95,8 @@ pub(super) fn results_in(text: &str, lines: &mut DistinctLines) -> Vec<StudentRe
     results
 }
 
-/// Decodes the strings of JSON in `text`, including those in the cells of a CSV file. Other text
-/// stays as it is, because an answer may have backslashes of its own.
+/// Decodes each stretch between quotation marks that looks like a JSON string, also in a CSV file.
+/// The rest of `text` stays as it is, because an answer may have backslashes of its own.
 fn with_json_decoded(text: &str) -> Cow<'_, str> {
     if !text.contains('\\') {
         return text.into();
@@ -109,7 +109,8 @@ fn with_json_decoded(text: &str) -> Cow<'_, str> {
     let mut decoded = String::with_capacity(text.len());
     for (start, end) in chain!([0], quotes, [text.len()]).tuple_windows() {
         let string = &text[start..end];
-        // The value of a key, as in `"text": "…"`, has all its escapes on one line.
+        // Recognize a key's value, as in `"text": "…"`. A JSON string never spans lines, so a
+        // backslash on a later line is no escape.
         let is_escaped_value = string.lines().next().is_some_and(|line| line.contains('\\'))
             && text[..start].trim_end_matches(['"', ' ']).ends_with("\":");
         if is_escaped_value || has_escaped_result(string) {
@@ -134,12 +135,13 @@ fn has_escaped_result(text: &str) -> bool {
 }
 
 /// Decodes the escapes in `piece`, which is a part of a string up to one of the [`JSON_BREAKS`].
-/// Returns `piece` unchanged if an escape is invalid.
+/// If an escape is not valid in JSON, such as Python's `\xa0`, decodes only the line breaks, which
+/// would otherwise join a lesson's id.
 fn unescaped(piece: &str) -> String {
     let (contents, end) = piece.split_at(piece.trim_end_matches(JSON_BREAKS).len());
     // A final backslash escapes the quotation mark that ends the piece.
     let json = format!("\"{}\"", contents.trim_end_matches('\\'));
-    serde_json::from_str(&json).unwrap_or_else(|_| contents.to_owned()) + end
+    serde_json::from_str(&json).unwrap_or_else(|_| contents.replace("\\n", "\n")) + end
 }
 
 /// Removes a terminal's codes, such as those for colors, which would otherwise join a lesson's id.
