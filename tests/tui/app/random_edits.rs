@@ -309,7 +309,7 @@ fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick
         let mut pages = random_lesson(&mut rng);
         let first = random_work(&pages, &mut rng);
         let mut students = [with_other_picks(&pages, first.clone()), first];
-        // The `ask` and the last line of each piece of work that has lost its page.
+        // For each piece of work that has lost its page, the `ask` and the line that it had.
         let mut set_aside: Vec<(String, [String; 3])> = Vec::new();
         for _ in 0..10 {
             let mut old_lines = lines(&pages, &students[0]);
@@ -331,8 +331,8 @@ fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick
                     || is_typo
                     || matches!(edit, Edit::Typos | Edit::Copy | Edit::HideOrShow)
                     || edit == Edit::MoveKey && [RIGHT, WRONG].contains(&outcome.as_str());
-                // A page gets work that was set aside if it now asks the same question.
-                let is_restored = edit == Edit::ReplaceAsk
+                // The edited page gets work that was set aside if it now asks the same question.
+                let is_restored = (edit, edited_page) == (Edit::ReplaceAsk, *id)
                     && set_aside.iter().any(|(ask, line)| {
                         *ask == asks[id] && (line == new || line[0] == *outcome && is_current)
                     });
