@@ -113,11 +113,13 @@ fn string_without_a_key_is_recognized_by_its_escapes() {
 }
 
 #[test]
-fn invalid_escape_in_a_remark_does_not_change_the_lesson() {
-    for escape in [r"\ud83d", r"\xa0", r"\U0001F642"] {
-        let text = format!(r#"{{"text": "Hi{escape}\r\nroles/1, skipped: Qui? [v111111]\r\n"}}"#);
-        let output = tally(&[("a.json", text)]);
-        assert!(output.starts_with("roles: 1 result\n"), "{output}");
+fn invalid_escape_in_a_remark_does_not_change_the_tally() {
+    for seed in seeds(full_case_count(10)) {
+        let mut rng = Rng::new(seed);
+        let result = random_result(1, &mut rng);
+        let escape = rng.pick(&[r"\ud83d", r"\xa0", r"\U0001F642"]).unwrap();
+        let string = json_string(&format!("Hi@\n{result}Bye@"), &mut rng).replace('@', escape);
+        assert_eq!(tally(&[("a", string.clone())]), tally(&[("a", result)]), "{string}");
     }
 }
 

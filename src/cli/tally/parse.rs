@@ -109,8 +109,8 @@ fn with_json_decoded(text: &str) -> Cow<'_, str> {
     let mut decoded = String::with_capacity(text.len());
     for (start, end) in chain!([0], quotes, [text.len()]).tuple_windows() {
         let string = &text[start..end];
-        // Recognize a key's value, as in `"text": "…"`. A JSON string never spans lines, so a
-        // backslash on a later line is no escape.
+        // Recognize a key's value, as in `"text": "…"`. A JSON string never spans lines, so look
+        // for a backslash only on the first line.
         let is_escaped_value = string.lines().next().is_some_and(|line| line.contains('\\'))
             && text[..start].trim_end_matches(['"', ' ']).ends_with("\":");
         if is_escaped_value || has_escaped_result(string) {
@@ -135,13 +135,14 @@ fn has_escaped_result(text: &str) -> bool {
 }
 
 /// Decodes the escapes in `piece`, which is a part of a string up to one of the [`JSON_BREAKS`].
-/// If an escape is not valid in JSON, such as Python's `\xa0`, decodes only the line breaks, which
-/// would otherwise join a lesson's id.
+/// A word stays as it is if it has an invalid escape, such as half of an emoji or Python's `\xa0`.
 fn unescaped(piece: &str) -> String {
+    let decode = |text: &str| serde_json::from_str::<String>(&format!("\"{text}\""));
+    let decode_word = |word: &str| decode(word).unwrap_or_else(|_| word.to_owned());
     let (contents, end) = piece.split_at(piece.trim_end_matches(JSON_BREAKS).len());
     // A final backslash escapes the quotation mark that ends the piece.
-    let json = format!("\"{}\"", contents.trim_end_matches('\\'));
-    serde_json::from_str(&json).unwrap_or_else(|_| contents.replace("\\n", "\n")) + end
+    let contents = contents.trim_end_matches('\\');
+    decode(contents).unwrap_or_else(|_| contents.split(' ').map(decode_word).join(" ")) + end
 }
 
 /// Removes a terminal's codes, such as those for colors, which would otherwise join a lesson's id.
