@@ -44,8 +44,8 @@ fn result(student: usize) -> String {
 
 fn note_on_thunderbird(file: &str) -> String {
     format!(
-        "Thunderbird may have left deleted or moved emails in {file}. They count until you compact \
-         the folder in Thunderbird.\n"
+        "Thunderbird may have left deleted or moved emails in {file}. To leave them out, compact \
+         the folder before you export it.\n"
     )
 }
 
