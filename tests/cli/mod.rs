@@ -16,6 +16,7 @@ mod saving;
 mod simulate;
 mod tally;
 mod tally_codes;
+mod tally_damaged_files;
 mod tally_json;
 mod tally_mailboxes;
 #[cfg(unix)]

@@ -11,7 +11,7 @@ use crate::common::binary::paxoscope;
 use crate::{full_case_count, seeds};
 
 /// The lines with which mail programs begin an email in a mailbox.
-const SEPARATORS: [&str; 9] = [
+pub(super) const SEPARATORS: [&str; 9] = [
     "From ann@example.edu Sun Jan  3 13:12:05 2027",
     "From - Sun Jan 03 13:12:05 2027",
     "From 1820461937253@xxx Sun Jan 03 13:12:05 +0000 2027",
@@ -34,7 +34,7 @@ const REMARKS: [&str; 8] = [
     "From\n",
 ];
 
-fn result(student: usize) -> String {
+pub(super) fn result(student: usize) -> String {
     format!(
         "W: done\nw/1, wrong on the first try: Whence? (answered: From A{student}) [v111111]\n\
          w/2, right on the first try: Quorums [v222222]\n\
@@ -50,7 +50,7 @@ fn note_on_thunderbird(file: &str) -> String {
 }
 
 /// Returns an email with the result of `student`, and with remarks before and after the result.
-fn random_email(student: usize, rng: &mut Rng) -> String {
+pub(super) fn random_email(student: usize, rng: &mut Rng) -> String {
     let [before, after] = [(); 2].map(|()| *rng.pick(&REMARKS).unwrap());
     // An editor may wrap a line of the result itself before the word "From".
     let result = result(student).replace(" From", rng.pick(&[" From", "\nFrom"]).unwrap());
@@ -111,6 +111,12 @@ fn first_email_of_a_mailbox_without_an_extension_needs_no_usual_header() {
         result(1)
     );
     assert!(tally(&[("Homework", text)]).ends_with("Counted 2 results in 1 file.\n"));
+}
+
+#[test]
+fn email_below_a_title_counts() {
+    let text = format!("Week 1 homework\n{}\nSubject: Homework\n\n{}", SEPARATORS[0], result(1));
+    assert!(tally(&[("a.mbox", text)]).contains("Counted 1 result in 1 file.\n"));
 }
 
 #[test]
