@@ -211,6 +211,7 @@ fn index_in_the_folder_that_apple_mail_exports_is_skipped() {
     let output = paxoscope(dir.path(), &["tally", "Homework.mbox"]);
     assert!(output.out.ends_with("Counted 1 result in 1 file.\n"), "{output:?}");
     assert_eq!((output.code, output.err.as_str()), (Some(0), ""));
+    assert_eq!(paxoscope(&folder, &["tally", "mbox", "table_of_contents"]), output);
 }
 
 #[test]
@@ -225,6 +226,23 @@ fn index_beside_a_mailbox_of_thunderbird_is_skipped() {
     let output = paxoscope(dir.path(), &["tally", "."]);
     assert!(output.out.ends_with("Counted 1 result in 1 file.\n"), "{output:?}");
     assert_eq!((output.code, output.err.as_str()), (Some(0), ""));
+    // The shell names both files if the user types `*`.
+    assert_eq!(paxoscope(dir.path(), &["tally", "Homework", "Homework.msf"]), output);
+}
+
+#[test]
+fn index_without_any_other_file_is_refused_with_the_reason() {
+    let dir = tempdir().unwrap();
+    for name in ["Homework.msf", "table_of_contents"] {
+        fs::write(dir.path().join(name), result(1)).unwrap();
+        let output = paxoscope(dir.path(), &["tally", name]);
+        assert_eq!(
+            (output.code, output.out.as_str()),
+            (Some(2), "Counted 0 results in 0 files.\n")
+        );
+        let reason = format!("{name}: this is only the index of a mailbox");
+        assert!(output.err.contains(&reason), "{output:?}");
+    }
 }
 
 #[test]
