@@ -77,6 +77,22 @@ Where rows";
     }
 }
 
+#[test]
+fn result_that_was_converted_to_markdown_keeps_its_versions_and_its_code() {
+    let plain = result(1, 3, "wrong", OLD_KEY).replace("Quorums", "Quorums (answered: A2)");
+    let escaped = plain.replace('[', r"\[").replace(']', r"\]");
+    // Converters end a line with a blank line, with two spaces or with a backslash.
+    for line_break in ["\n", "\n\n", "  \n", "\\\n"] {
+        let converted = escaped.replace('\n', line_break);
+        let in_json = serde_json::json!([converted]).to_string();
+        for text in [converted, in_json] {
+            assert_eq!(tally(&[("a", text.clone())]), tally(&[("a", plain.clone())]));
+            let output = tally(&[("a", text), ("b", plain.clone())]);
+            assert_eq!(output, tally(&[("a", plain.clone()), ("b", plain.clone())]));
+        }
+    }
+}
+
 /// Returns one student's result on a `day` in January. It has a page for each of the `versions`,
 /// and the first `finished` of those pages are finished.
 fn partial_result(day: usize, versions: &[u8], finished: usize) -> String {
