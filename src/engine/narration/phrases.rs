@@ -84,6 +84,12 @@ impl ViewOptions {
         self.notation(Detail::Full).pvalue(pvalue)
     }
 
+    /// Compares two votes in the same slot, as in `B (0.1) beats A (0.0)`.
+    pub(crate) fn vote_comparison(&self, winner: PValue, loser: PValue) -> String {
+        let vote = |vote: PValue| format!("{} ({})", self.command_name(vote.command), vote.ballot);
+        format!("{} beats {}", vote(winner), vote(loser))
+    }
+
     pub(super) fn message_notation(&self, message: &Message) -> String {
         self.notation(Detail::Full).message(message)
     }

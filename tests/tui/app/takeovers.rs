@@ -276,6 +276,20 @@ fn sentence_on_a_single_contested_slot_names_the_highest_vote_even_if_it_is_the_
 }
 
 #[test]
+fn box_of_the_new_leader_names_both_competing_votes_as_fully_as_they_fit() {
+    for (winner, size, status) in [
+        ("B", (120, 36), "⟨0.1, 1, B⟩ beats ⟨0.0, 1, A⟩"),
+        ("B", (80, 24), "B (0.1) beats A (0.0)"),
+        ("plum", (80, 24), "plum beats A"),
+    ] {
+        let mut tui = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 A; phase2 L0 A0");
+        tui.apply(&format!("elect L1; phase1 L1 A1 A2; propose L1 1 {winner}; phase2 L1 A1"));
+        tui.apply("elect L1; phase1 L1 A0 A1").resize(size.0, size.1);
+        tui.shows(status).does_not_show("reported:");
+    }
+}
+
+#[test]
 fn table_shows_a_contested_slot_that_many_others_follow() {
     for contested in [1, 2] {
         let tui = contested_takeover(contested, 20);
