@@ -13,6 +13,7 @@
 //! | `19afc94e/` | What [that release](release_19afc94e) added |
 //! | `432653d4/` | What [that release](release_432653d4) added |
 //! | `d1a53dbf/` | What [that release](release_d1a53dbf) added |
+//! | `d4615819/` | What [that release](release_d4615819) stored on slides whose titles have changed |
 //!
 //! `web/tests/format_1.rs` checks the web page's files.
 
@@ -21,6 +22,7 @@ mod release_19afc94e;
 mod release_432653d4;
 mod release_4d115ab0;
 mod release_d1a53dbf;
+mod release_d4615819;
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -376,6 +376,20 @@ fn failure_is_not_hidden_by_the_blank_screen() {
 }
 
 #[test]
-fn slide_23_says_how_its_command_came_to_be_chosen() {
-    page("slides", 23).press("space").shows("resent").shows("chosen in ballot 0.1");
+fn elections_and_votes_that_slide_23_relies_on_are_told_when_they_happen() {
+    let mut tui = page("slides", 15);
+    assert!(!tui.is_active(0) && !tui.is_active(1));
+    tui.press("space").shows("elect L0");
+    assert!(tui.is_active(0) && !tui.is_active(1));
+    tui.press("space").shows("elected L1");
+    assert!(tui.is_active(0) && tui.is_active(1));
+
+    let votes = |tui: &Tui| -> Vec<usize> {
+        tui.world().acceptors().iter().map(|acceptor| acceptor.state.accepted.len()).collect()
+    };
+    assert_eq!(votes(tui.enter("j", "19")), [1, 0, 0]);
+    assert_eq!(votes(tui.press("space").shows("A2 (not shown) accepts B")), [1, 0, 1]);
+    assert_eq!(votes(tui.enter("j", "22")), [1, 0, 1]);
+    assert_eq!(votes(tui.press("space").shows("A is chosen")), [1, 1, 1]);
+    assert_eq!(votes(tui.press("space").shows("23 of 39")), [1, 1, 1]);
 }

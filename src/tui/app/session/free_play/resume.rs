@@ -11,6 +11,13 @@ use crate::engine::timeline::RunTree;
 use crate::lesson::{LessonFrame, frames_for_page};
 use crate::tui::app::library::ContentLibrary;
 
+/// The former and the current title of each built-in page that has been retitled. A saved
+/// experiment names its page only by the title.
+const RETITLED_PAGES: [(&str, &str); 2] = [
+    ("Acceptors: state after p1a(0.0)", "Acceptors: how two leaders get elected"),
+    ("Acceptors: state after p2a(⟨0.0, 0, B⟩)", "Acceptors: what becomes of A and B"),
+];
+
 /// Returns the state of `play` that is saved along with its run. The time of the save is filled in
 /// later.
 pub(crate) fn capture(play: &FreePlay) -> Autosave {
@@ -86,7 +93,9 @@ fn find_page_origin(
 ) -> Option<Origin> {
     let saved = experiment.origin.as_ref()?;
     let lesson = library.find_lesson(&saved.lesson)?;
-    let index = lesson.pages.iter().position(|page| page.title.as_str() == saved.page)?;
+    let is_saved_page =
+        |title| title == saved.page || RETITLED_PAGES.contains(&(&saved.page, title));
+    let index = lesson.pages.iter().position(|page| is_saved_page(page.title.as_str()))?;
     let frames = frames_for_page(lesson, index + 1).ok()?;
     let is_at_saved_step = |frame: &&LessonFrame| frame.shown_step_number() == saved.step;
     let mut frame = Box::new(frames.iter().find(is_at_saved_step).or(frames.last())?.clone());
