@@ -168,7 +168,6 @@ fn random_sandbox_with_rivals(rng: &mut Rng) -> Tui {
         for action in chain!(proposals, election, votes) {
             tui.enter(":", &action).press("esc");
         }
-        tui.enter(":", "drop all").press("esc");
     }
     tui
 }
