@@ -2,9 +2,9 @@
 //!
 //! The lessons are made from a few words, so many of their exercises look alike.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use itertools::Itertools;
+use itertools::{Either, Itertools};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::lesson::format::{Lesson, source_for_students};
 use paxoscope::lesson::{ExerciseContents, FirstAnswer, Help, LessonProgress};
@@ -214,26 +214,6 @@ fn link_and_file_give_the_same_result_and_opening_again_changes_nothing() {
 }
 
 #[test]
-fn in_a_series_of_edits_only_a_new_key_turns_right_into_wrong_or_the_reverse() {
-    for seed in seeds(full_case_count(100)) {
-        let mut rng = Rng::new(seed);
-        let mut pages = random_lesson(&mut rng);
-        let mut progress = random_work(&pages, &mut rng);
-        for _ in 0..20 {
-            let old_outcomes = outcomes(&pages, &progress);
-            let (edit, edited_page) = edit_at_random(&mut pages, &mut rng);
-            progress = opened(&versions(&pages)[0], &progress);
-            for (id, new) in outcomes(&pages, &progress) {
-                let change = (old_outcomes.get(&id).map_or("", String::as_str), new.as_str());
-                let has_flipped = [(RIGHT, WRONG), (WRONG, RIGHT)].contains(&change);
-                let has_new_key = edit == Edit::MoveKey && id == edited_page;
-                assert!(!has_flipped || has_new_key, "seed {seed}: {edit:?} {change:?}");
-            }
-        }
-    }
-}
-
-#[test]
 fn one_edit_changes_a_grade_only_with_the_key_and_can_be_undone() {
     let mut changes = BTreeMap::new();
     for seed in seeds(full_case_count(1500)) {
@@ -272,8 +252,11 @@ fn one_edit_changes_a_grade_only_with_the_key_and_can_be_undone() {
     );
 }
 
-/// Returns the outcome, the wrong answer and the version on each page that is shown, by id.
-fn lines(pages: &[Draft], progress: &LessonProgress) -> BTreeMap<u64, [String; 3]> {
+/// The outcome, the wrong answer and the version in one line of a result.
+type Line = [String; 3];
+
+/// Returns the line of each page that is shown, by id.
+fn lines(pages: &[Draft], progress: &LessonProgress) -> BTreeMap<u64, Line> {
     let report = progress.result_report(&versions(pages)[0]);
     let parts = report.lines().filter_map(|line| {
         let (line, version) = line.split_once(", ")?.1.rsplit_once(" [v")?;
@@ -301,50 +284,128 @@ fn asks_in_singular(pages: &[Draft]) -> BTreeMap<u64, String> {
     pages.iter().map(|page| (page.id, page.ask.replace("leaders", "leader"))).collect()
 }
 
+/// Returns the ids of the shown pages that have a twin. A twin is another shown page with the same
+/// `ask` and choices, or with the same goal.
+fn twins(pages: &[Draft]) -> BTreeSet<u64> {
+    let shown = pages.iter().filter(|page| !page.is_hidden);
+    let groups = shown.into_group_map_by(|page| match page.choices[..] {
+        [] => Either::Left(page.goal),
+        _ => Either::Right((&page.ask, BTreeSet::from_iter(&page.choices))),
+    });
+    groups.into_values().filter(|group| group.len() > 1).flatten().map(|page| page.id).collect()
+}
+
+/// A lesson that is edited again and again, and a student who opens it after each edit.
+struct Series {
+    pages: Vec<Draft>,
+    progress: LessonProgress,
+    /// For each piece of work that has lost its page, the `ask` and the line that it had.
+    set_aside: Vec<(String, Line)>,
+}
+
+/// What one edit in a [`Series`] has done.
+struct Change {
+    edit: Edit,
+    edited_page: u64,
+    /// The lines from before the edit, for the pages that had work. A page is left out if the edit
+    /// has given it work that was set aside, because its new line then comes from that work.
+    old_lines: BTreeMap<u64, Line>,
+    new_lines: BTreeMap<u64, Line>,
+    /// The lines of a student who has skipped every page. They have the current versions.
+    skipped_lines: BTreeMap<u64, Line>,
+}
+
+impl Series {
+    fn random(rng: &mut Rng) -> Self {
+        let pages = random_lesson(rng);
+        Self { progress: random_work(&pages, rng), pages, set_aside: Vec::new() }
+    }
+
+    fn edit_and_open(&mut self, rng: &mut Rng) -> Change {
+        let mut old_lines = lines(&self.pages, &self.progress);
+        old_lines.retain(|_, [outcome, ..]| outcome != "skipped");
+        let old_asks = asks_in_singular(&self.pages);
+        let (edit, edited_page) = edit_at_random(&mut self.pages, rng);
+        let asks = asks_in_singular(&self.pages);
+        self.progress = opened(&versions(&self.pages)[0], &self.progress);
+        let new_lines = lines(&self.pages, &self.progress);
+        let skipped_lines = lines(&self.pages, &LessonProgress::default());
+
+        // The edited page gets work that was set aside if it now asks the same question.
+        let is_restored = |id: u64, new @ [outcome, _, version]: &Line| {
+            let is_current = *version == skipped_lines[&id][2];
+            (edit, edited_page) == (Edit::ReplaceAsk, id)
+                && self.set_aside.iter().any(|(ask, line)| {
+                    *ask == asks[&id] && (line == new || line[0] == *outcome && is_current)
+                })
+        };
+        let mut without_page = Vec::new();
+        old_lines.retain(|id, old| {
+            let new = new_lines.get(id).filter(|[outcome, ..]| outcome != "skipped");
+            let has_other_work = new.is_some_and(|new| new != old && is_restored(*id, new));
+            if new.is_none() || has_other_work {
+                without_page.push((old_asks[id].clone(), old.clone()));
+            }
+            !has_other_work
+        });
+        self.set_aside.extend(without_page);
+        Change { edit, edited_page, old_lines, new_lines, skipped_lines }
+    }
+}
+
+#[test]
+fn in_a_series_of_edits_only_a_new_key_turns_right_into_wrong_or_the_reverse() {
+    for seed in seeds(full_case_count(100)) {
+        let mut rng = Rng::new(seed);
+        let mut series = Series::random(&mut rng);
+        for _ in 0..20 {
+            let Change { edit, edited_page, old_lines, new_lines, .. } =
+                series.edit_and_open(&mut rng);
+            for (id, [new, ..]) in new_lines {
+                let change = (old_lines.get(&id).map_or("", |[old, ..]| old), new.as_str());
+                let has_flipped = [(RIGHT, WRONG), (WRONG, RIGHT)].contains(&change);
+                let has_new_key = edit == Edit::MoveKey && id == edited_page;
+                assert!(!has_flipped || has_new_key, "seed {seed}: {edit:?} {change:?}");
+            }
+        }
+    }
+}
+
 #[test]
 fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick() {
     let mut earlier_versions = 0;
     for seed in seeds(full_case_count(150)) {
         let mut rng = Rng::new(seed);
-        let mut pages = random_lesson(&mut rng);
-        let first = random_work(&pages, &mut rng);
-        let mut students = [with_other_picks(&pages, first.clone()), first];
-        // For each piece of work that has lost its page, the `ask` and the line that it had.
-        let mut set_aside: Vec<(String, [String; 3])> = Vec::new();
+        let mut series = Series::random(&mut rng);
+        let mut other_student = with_other_picks(&series.pages, series.progress.clone());
         for _ in 0..10 {
-            let mut old_lines = lines(&pages, &students[0]);
-            old_lines.retain(|_, [outcome, ..]| outcome != "skipped");
-            let old_asks = asks_in_singular(&pages);
-            let (edit, edited_page) = edit_at_random(&mut pages, &mut rng);
-            let asks = asks_in_singular(&pages);
-            let is_typo = edit == Edit::ReplaceAsk && asks == old_asks;
-            students = students.map(|progress| opened(&versions(&pages)[0], &progress));
-            let [new_lines, other_picks] = students.each_ref().map(|work| lines(&pages, work));
-            let skipped = lines(&pages, &LessonProgress::default());
+            let (old_asks, old_twins) = (asks_in_singular(&series.pages), twins(&series.pages));
+            let Change { edit, edited_page, old_lines, new_lines, skipped_lines } =
+                series.edit_and_open(&mut rng);
+            let (pages, new_twins) = (&series.pages, twins(&series.pages));
+            let is_typo = edit == Edit::Typos
+                || edit == Edit::ReplaceAsk && asks_in_singular(pages) == old_asks;
+            other_student = opened(&versions(pages)[0], &other_student);
+            let other_lines = lines(pages, &other_student);
             for (id, new @ [outcome, _, version]) in &new_lines {
-                assert_eq!(*version, other_picks[id][2], "seed {seed}: {edit:?}");
-                let is_current = *version == skipped[id][2];
+                assert_eq!(*version, other_lines[id][2], "seed {seed}: {edit:?}");
+                let is_current = *version == skipped_lines[id][2];
                 earlier_versions += usize::from(!is_current);
+                // A copy leaves its original unedited.
+                let may_move = if *id == edited_page && edit != Edit::Copy {
+                    is_typo || edit == Edit::MoveKey && [RIGHT, WRONG].contains(&outcome.as_str())
+                } else {
+                    // An unedited page gets a new version only if it gains or loses a twin.
+                    old_twins.contains(id) != new_twins.contains(id)
+                };
                 let old = old_lines.get(id);
-                // A page that is not edited gets a new version if it gains or loses a twin.
-                let may_move = *id != edited_page
-                    || is_typo
-                    || matches!(edit, Edit::Typos | Edit::Copy | Edit::HideOrShow)
-                    || edit == Edit::MoveKey && [RIGHT, WRONG].contains(&outcome.as_str());
-                // The edited page gets work that was set aside if it now asks the same question.
-                let is_restored = (edit, edited_page) == (Edit::ReplaceAsk, *id)
-                    && set_aside.iter().any(|(ask, line)| {
-                        *ask == asks[id] && (line == new || line[0] == *outcome && is_current)
-                    });
                 let is_expected = match old {
                     _ if outcome == "skipped" => is_current,
-                    Some(old) => new == old || may_move && is_current || is_restored,
+                    Some(old) => new == old || may_move && is_current,
                     None => true,
                 };
                 assert!(is_expected, "seed {seed}: {edit:?} turned {old:?} into {new:?}");
             }
-            old_lines.retain(|id, _| new_lines.get(id).is_none_or(|line| line[0] == "skipped"));
-            set_aside.extend(old_lines.into_iter().map(|(id, line)| (old_asks[&id].clone(), line)));
         }
     }
     assert_default_seeds_cover(earlier_versions > 100, earlier_versions);
