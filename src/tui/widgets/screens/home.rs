@@ -1,7 +1,7 @@
 //! The home screen: the menu, and a preview of the selected item.
 //!
 //! ```text
-//!   Paxoscope 0.4.1
+//!   Paxoscope 0.4.2
 //!   Paxos Made Moderately Complex, one message at a time.     the tagline
 //!
 //! ▸ [1] Start here  Why computers need to agree (10 min)      an item, and its summary
