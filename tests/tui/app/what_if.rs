@@ -199,7 +199,7 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
 fn every_untimed_slide_replays_fully_with_one_to_seven_acceptors_or_says_why_not() {
     let frames = lesson_frames(&lesson("slides")).unwrap();
     let mut tui = slide(1, 1);
-    let (mut reached, mut stopped) = (0, Vec::new());
+    let mut stopped = Vec::new();
     for (index, frame) in sample_in_debug_build(frames.iter().enumerate()) {
         if frame.timed_part.is_some() || frame.run.step_number() == 0 {
             continue;
@@ -214,18 +214,15 @@ fn every_untimed_slide_replays_fully_with_one_to_seven_acceptors_or_says_why_not
                 continue;
             }
             assert_eq!(tui.world().cluster().acceptors, count);
-            if check_caption(&frame.run, tui.run_tree(), &frame.view) {
-                reached += 1;
-            } else {
+            if !check_caption(&frame.run, tui.run_tree(), &frame.view) {
                 stopped.push((frame.page, count));
             }
             assert_eq!(tui.press("q").frame().page, frame.page);
         }
     }
-    // Only a replay with fewer than three acceptors may stop, since a quorum of the original may
-    // have relied on the removed ones.
-    assert!(stopped.iter().all(|(_, count)| *count < 3), "{stopped:?}");
-    assert!(reached > 10 * stopped.len(), "{reached}, {stopped:?}");
+    // A replay may stop only with fewer than three acceptors, and only on the slides whose runs
+    // rely on the removed ones.
+    assert!(stopped.iter().all(|case| matches!(case, (15..=23 | 26 | 38, 1 | 2))), "{stopped:?}");
 }
 
 #[test]
