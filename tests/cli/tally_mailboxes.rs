@@ -234,6 +234,7 @@ fn index_beside_a_mailbox_of_thunderbird_is_skipped() {
 fn index_without_any_other_file_is_refused_with_the_reason() {
     let dir = tempdir().unwrap();
     for name in ["Homework.msf", "table_of_contents"] {
+        assert!(paxoscope(dir.path(), &["tally", name]).err.contains("no such"));
         fs::write(dir.path().join(name), result(1)).unwrap();
         let output = paxoscope(dir.path(), &["tally", name]);
         assert_eq!(
