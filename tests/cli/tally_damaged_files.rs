@@ -1,4 +1,4 @@
-//! A file that was edited by hand or cut off never keeps `paxoscope tally` from counting the others.
+//! `paxoscope tally` counts an intact file even if others were edited by hand or cut off.
 
 use std::fs;
 

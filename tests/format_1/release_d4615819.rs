@@ -1,5 +1,5 @@
-//! Checks the frozen files that commit d4615819, release 0.4.1, wrote on slides 15 and 22. The files
-//! name those slides by their former titles.
+//! Checks the frozen files that commit d4615819, release 0.4.1, wrote on slides 15 and 22. The
+//! files name those slides by their former titles.
 //!
 //! | Frozen file in `d4615819/` | Contents |
 //! |---|---|

@@ -331,7 +331,8 @@ impl Series {
         let new_lines = lines(&self.pages, &self.progress);
         let skipped_lines = lines(&self.pages, &LessonProgress::default());
 
-        // The edited page gets work that was set aside if it now asks the same question.
+        // The edited page gets work that was set aside if it now asks the same question. The
+        // choices aren't compared, because work also follows a question whose choices have changed.
         let is_restored = |id: u64, new @ [outcome, _, version]: &Line| {
             let is_current = *version == skipped_lines[&id][2];
             (edit, edited_page) == (Edit::ReplaceAsk, id)
@@ -391,7 +392,7 @@ fn in_a_series_of_edits_a_line_keeps_the_version_that_was_done_whatever_the_pick
                 assert_eq!(*version, other_lines[id][2], "seed {seed}: {edit:?}");
                 let is_current = *version == skipped_lines[id][2];
                 earlier_versions += usize::from(!is_current);
-                // A copy leaves its original unedited.
+                // `Edit::Copy` names the original page, which it doesn't change.
                 let may_move = if *id == edited_page && edit != Edit::Copy {
                     is_typo || edit == Edit::MoveKey && [RIGHT, WRONG].contains(&outcome.as_str())
                 } else {
