@@ -199,7 +199,7 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
 fn every_untimed_slide_replays_fully_with_one_to_seven_acceptors_or_says_why_not() {
     let frames = lesson_frames(&lesson("slides")).unwrap();
     let mut tui = slide(1, 1);
-    let mut stopped = Vec::new();
+    let (mut reached, mut stopped) = (0, Vec::new());
     for (index, frame) in sample_in_debug_build(frames.iter().enumerate()) {
         if frame.timed_part.is_some() || frame.run.step_number() == 0 {
             continue;
@@ -214,7 +214,9 @@ fn every_untimed_slide_replays_fully_with_one_to_seven_acceptors_or_says_why_not
                 continue;
             }
             assert_eq!(tui.world().cluster().acceptors, count);
-            if !check_caption(&frame.run, tui.run_tree(), &frame.view) {
+            if check_caption(&frame.run, tui.run_tree(), &frame.view) {
+                reached += 1;
+            } else {
                 stopped.push((frame.page, count));
             }
             assert_eq!(tui.press("q").frame().page, frame.page);
@@ -222,7 +224,8 @@ fn every_untimed_slide_replays_fully_with_one_to_seven_acceptors_or_says_why_not
     }
     // A replay may stop only with fewer than three acceptors, and only on the slides whose runs
     // rely on the removed ones.
-    assert!(stopped.iter().all(|case| matches!(case, (15..=23 | 26 | 38, 1 | 2))), "{stopped:?}");
+    let may_stop = |case: &(usize, u8)| matches!(case, (15..=23, 1 | 2) | (26, 1) | (38, 2));
+    assert!(reached > 0 && stopped.iter().all(may_stop), "{reached}, {stopped:?}");
 }
 
 #[test]
